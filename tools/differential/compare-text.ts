@@ -1,7 +1,7 @@
 /** Compares what compare.ts leaves out: the text of any output, with its layout, its order and its repeated keys. */
 import { isMasked } from './compare.ts'
 import { REWORDINGS } from './intended.ts'
-import { VOLATILE_TEXT } from './mask.ts'
+import { BACKPORTED_FIELD, VOLATILE_TEXT } from './mask.ts'
 import type { Reply } from './session.ts'
 import type { Step } from './step.ts'
 
@@ -32,6 +32,7 @@ const sorted = (text: string): string =>
 export const masked = (text: string): string =>
   text
     .replace(VOLATILE_TEXT, '*')
+    .replace(BACKPORTED_FIELD, '')
     .replace(JSON_FIELD, (all, name: string, value: string) => (isMasked(name, value) ? `"${name}":*` : all))
     .replace(XML_FIELD, (all, name: string, value: string) => (isMasked(name, value) ? `<${name}>*` : all))
     .replace(VOLATILE_NUMBER, (all) => all.replace(/[1-9]\d*/g, '*'))

@@ -1,5 +1,5 @@
 /** Compares the structured output of two clusters, except for what mask.ts lists. */
-import { EPOCH_FIELD, VOLATILE_FIELD, VOLATILE_TEXT } from './mask.ts'
+import { BACKPORTED_FIELD, EPOCH_FIELD, VOLATILE_FIELD, VOLATILE_TEXT } from './mask.ts'
 
 /** Ceph writes numbers that JSON lacks. */
 export const parseJson = (text: string): unknown => JSON.parse(text.replace(/":-?(inf|nan)\b/g, '":null'))
@@ -26,7 +26,11 @@ export const isMasked = (name: string, value: unknown): boolean =>
 
 export const parsed = (data: Buffer): unknown => {
   // Paths in capabilities keep their first slash here; see service/auth/fs-caps.ts.
-  const text = data.toString().replace(VOLATILE_TEXT, '*').replaceAll(' path=/', ' path=')
+  const text = data
+    .toString()
+    .replace(VOLATILE_TEXT, '*')
+    .replace(BACKPORTED_FIELD, '')
+    .replaceAll(' path=/', ' path=')
   // `osd blocklist ls` prints two arrays, in no order.
   if (/^\[.*"until"/.test(text)) return text.match(/\{.*?\}/g)?.sort()
   try {

@@ -6,7 +6,7 @@
  *
  * `--procedures N` instead runs N sequences of operators' procedures, `--jobs` at a time, each of `--steps` procedures.
  *
- * - `--releases 18,20`: default: `16,18,20`
+ * - `--releases 18,20`: default: `16,18,20`; another release needs a root directory with its programs in .cache/ceph-root/
  * - `--commands N`, `--length N`, `--seed N`: total steps (5,000), maximum steps per seed (1,000), first seed (random)
  * - `--stretch`: three monitors per cluster, in stretch mode; three of four seeds begin with a site outage
  * - `--ticks`: waits for a tick (`mon_tick_interval`) after writes, and lets timeouts pass (timeout-step.ts); otherwise monitors never tick
@@ -31,7 +31,7 @@ import assert from 'node:assert/strict'
 import { randomInt } from 'node:crypto'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
-import { type CephRelease, cephReleases } from '../harness/real/ceph-release.ts'
+import { requireRelease } from '../harness/real/ceph-release.ts'
 import { compareGateways } from './gateway/compare.ts'
 import { commandsOf } from './generate.ts'
 import type { Setting } from './pair.ts'
@@ -133,10 +133,8 @@ if (!options.daemons && !options.shrink && options.replay === undefined)
       interrupt.abort()
     })
 mkdirSync(DIRECTORY, { recursive: true })
-const installed = cephReleases()
 for (const release of options.gateways ? ['20'] : options.releases.split(',')) {
-  const ceph: CephRelease | undefined = installed.find(({ version }) => version.startsWith(`${release}.`))
-  assert.ok(ceph, `Ceph ${release} is not installed; see tools/ci/ceph-root`)
+  const ceph = requireRelease(release)
   const setting = {
     ceph,
     port: numberOf('port'),

@@ -37,3 +37,7 @@ export const VOLATILE_TEXT = new RegExp(
   ),
   'g',
 )
+
+/** What 18.2.8 has added to the dumps of every cluster, as JSON or XML, while it has its default value. Tests have the programs of 18.2.7. */
+export const BACKPORTED_FIELD =
+  /"(is_stretch_pool|force_disabled_modules)": ?(false|\[\]|\{\}),\s*|<(is_stretch_pool|force_disabled_modules)>(false)?<\/\3>\s*/g

@@ -87,7 +87,7 @@ export const TOLD = /^(tell|daemon) /
 
 /** Ceph 16 takes no integer for an argument of type CephFloat. */
 export const commandText = (fields: object): string =>
-  JSON.stringify(fields).replace(/((?:weight|ratio)":\[?\d+)(?=[,}\]])/g, '$1.0')
+  JSON.stringify(fields).replace(/((?:weight|ratio)":\[?-?\d+)(?=[,}\]])/g, '$1.0')
 
 export class Side {
   readonly cluster: QuorumCluster

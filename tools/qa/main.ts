@@ -4,7 +4,7 @@
  *   node tools/qa/main.ts DIR [--only GLOB,…] [--as ours,real] [--real-if-failed] [--alone] [--rest] [--jobs N]
  *                                [--timeout SECONDS] [--list]
  *
- * DIR is a checkout of Ceph 16 or 20; for 20, the variable CEPH_ROOT names a root directory with its programs. Each case runs on a
+ * DIR is a checkout of Ceph 16, 20 or 21; from 20 on, the variable CEPH_ROOT names a root directory with its programs. Each case runs on a
  * host of its own, which needs root. `--alone` leaves out the cases with OSDs. `--rest` runs only the cases that have not passed
  * with ours yet, and so resumes a run. `--real-if-failed` runs Ceph's monitor only where ours fails. `--jobs` runs several cases
  * at once: most of their time is waiting. Results are kept in .cache/qa, so that a run of ours shows the original's last result
@@ -18,7 +18,7 @@ import type { Implementation } from '../harness/real/quorum-cluster.ts'
 import { wholeNumber } from '../harness/whole-number.ts'
 import { isChosen } from './case.ts'
 import { suiteOf16 } from './release-16/suite.ts'
-import { isCheckoutOf20, suiteOf20 } from './release-20/suite.ts'
+import { releaseOfCheckout, suiteOf20 } from './release-20/suite.ts'
 import { hasPassed, savedResults, saveResult, type Verdict, verdictOf } from './results.ts'
 import { runCase } from './run-case.ts'
 import { notInstalled, type Runnable } from './suite.ts'
@@ -43,8 +43,10 @@ const refuse = (message: string): never => {
   process.exit(2)
 }
 
-const checkout = resolve(positionals[0] ?? refuse('name a checkout of Ceph 16 or 20: make qa CEPH_QA=DIR'))
-const is20 = isCheckoutOf20(checkout)
+const checkout = resolve(
+  positionals[0] ?? refuse('name a checkout of Ceph 16, 20 or 21: make qa CEPH_QA=DIR'),
+)
+const is20 = releaseOfCheckout(checkout) >= 20
 const found = E.getOrElseW(refuse)(
   is20 ? suiteOf20(checkout, process.env['CEPH_ROOT'] ?? '') : suiteOf16(checkout),
 )

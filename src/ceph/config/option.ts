@@ -1,7 +1,6 @@
 /**
  * The schema of Ceph's options: names, types, defaults and limits, without descriptions. options.json contains the schema of 16.2.15, and
- * newer-options.json the changes of later releases. Those of 18.2.7 and 20.2.4 are captured from running monitors too; see
- * tools/capture/newer-options.ts, which also says where the others come from.
+ * newer-options.json the changes of later releases. tools/capture/release.ts takes them from running monitors.
  */
 import { expectDefined } from '#base/assert.ts'
 import { memoizeByValue } from '#base/memo.ts'

@@ -2,7 +2,9 @@
  * The behaviours of maps and services that depend on the cluster's release, each with the first release that has it. The commands
  * and arguments of a release are marked in their definitions instead; see service/command/release-range.ts.
  *
- * The entries were compared with the source of 17.2.9, 18.2.7, 19.2.9, 20.2.6 and 21.2.2. `make differential` checks releases 16, 18 and 20.
+ * Each release behaves as its newest tag: 16.2.15, 17.2.9, 18.2.8, 19.2.9, 20.2.6 and 21.2.2. `make differential` checks the entries.
+ *
+ * Differs (output): release 18 has the commands, fields and checks that 18.2.8 has added, also where its monitors report 18.2.7.
  */
 import { RELEASE } from '../codec/type/release.ts'
 
@@ -83,21 +85,23 @@ export const SINCE = {
   /** The tiebreaker ignores election proposals from a site that is down. */
   tiebreakerIgnoresLostSite: RELEASE.reef,
 
-  // Squid. The first six are also in 18.2.8, but release 18 is that of 18.2.7, which its monitors report.
+  // Reef, from 18.2.8 on
   /** `fs rm` warns of snapshot schedules. */
-  snapScheduleWarning: RELEASE.squid,
+  snapScheduleWarning: RELEASE.reef,
   /** `node ls` omits destroyed OSDs. */
-  nodesWithoutDestroyed: RELEASE.squid,
+  nodesWithoutDestroyed: RELEASE.reef,
   /** Degraded objects do not change STORED and MAX AVAIL in `df`. */
-  unscaledPoolUsage: RELEASE.squid,
+  unscaledPoolUsage: RELEASE.reef,
   /** Always-on modules can be disabled by force. */
-  forceDisabledModules: RELEASE.squid,
+  forceDisabledModules: RELEASE.reef,
   /** In stretch mode, a health check reports monitors with an unknown location. */
-  monLocationCheck: RELEASE.squid,
+  monLocationCheck: RELEASE.reef,
   /** Pools show `is_stretch_pool`. */
-  stretchPoolField: RELEASE.squid,
+  stretchPoolField: RELEASE.reef,
   /** `fs rename` needs a file system that is offline and refuses clients. */
-  offlineFsRename: RELEASE.squid,
+  offlineFsRename: RELEASE.reef,
+
+  // Squid
   /** The default MDS compat set has the incompat features `minor log segments` and `quiesce subvolumes`. */
   newerMdsFormats: RELEASE.squid,
   /** Read balance scores have a type. */

@@ -62,8 +62,8 @@ const signatureJson = (
   release: number,
   { knowsBool = true, knowsPositional = true }: ClientSupport = {},
 ): Json => {
-  // Releases before Tentacle write `req` and `positional` as strings, spelled as in Ceph's sources, typos included.
-  const usesJsonBooleans = release >= RELEASE.tentacle && knowsPositional
+  // Release 16 writes `req` as a string, spelled as in Ceph's sources, typos included.
+  const usesJsonBooleans = release >= RELEASE.quincy && knowsPositional
   return parseSignature(signature).parts.map((part) => {
     if (typeof part === 'string') return part
     const entries = parameterEntries(knowsBool ? part : withoutBool(part))

@@ -67,7 +67,7 @@ export const mgrMapJson = (map: MgrMap, release: number): JsonRecord => ({
     : {
         force_disabled_modules: new JsonSections(
           'module',
-          [...map.control.forceDisabledModules].sort(byBytes),
+          [...(map.control.forceDisabledModules ?? [])].sort(byBytes),
         ),
       }),
   last_failure_osd_epoch: map.lastFailureOsdEpoch,

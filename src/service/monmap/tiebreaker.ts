@@ -1,8 +1,7 @@
 /**
- * The tiebreaker of `mon enable_stretch_mode` from release 21 on, where the two sites are those of the CRUSH map.
+ * The tiebreaker of `mon enable_stretch_mode` from release 21 on, where the two sites are those of the CRUSH map. Further
+ * monitors may be elsewhere if the tiebreaker is named.
  *
- * Differs (refuses): in release 21, stretch mode still needs all monitors but the tiebreaker at the two sites. Ceph allows further ones
- *          elsewhere if the tiebreaker is named.
  * Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::validate_and_enable_stretch_mode.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -20,6 +19,8 @@ export const chooseTiebreaker = (
   named: string,
   divider: string,
 ): E.Either<CommandReply, string> => {
+  if (named !== '' && !monmap.mons.has(named))
+    return E.left(failed(ERRNO.ENOENT, `mon ${named} does not seem to exist`))
   const { crush } = committed.osdmap.map
   const type = [...crush.typeNames].find(([, name]) => name === divider)?.[0]
   if (type === undefined) return E.left(failed(ERRNO.ENOENT, `${divider} is not a valid crush bucket type`))

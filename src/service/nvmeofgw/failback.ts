@@ -1,13 +1,13 @@
 /**
  * Failback: an ANA group returns to its owner, or after a disaster to its owner's location. The gateway that serves it stops first.
  *
- * Differs (timing): After `nvme-gw disaster-clear`, ANA groups return to their location as in Ceph 20.2.4. Ceph 20.2.5 has changed that
- * procedure.
  * Source: `Failback` and `FailbackTimeout` in spec/MonNvmeof.tla; ceph src/mon/NVMeofGwMap.cc find_failback_gw, fsm_handle_to_expired,
  * check_relocate_ana_groups.
  */
 import { byBytes, sortedEntries } from '#base/ordered.ts'
+import { isAtLeast } from '#ceph/map/ceph-version.ts'
 import { isServing } from '#ceph/map/nvmeof-gw-map/gw-map.ts'
+import { configuredInfoOf } from '#ceph/map/release.ts'
 import { anaGroupsIn, type GroupDraft, isAvailable, isBusy, type Member, modeOf } from './draft.ts'
 import { exclude } from './fence.ts'
 
@@ -47,20 +47,37 @@ export const finishFailback = (draft: GroupDraft, holder: Member, ana: number): 
   draft.send(holder, ana, 'Revoke')
 }
 
-/** After `nvme-gw disaster-clear`: moves the ANA groups of a location's missing gateways to its available ones, one at a time. */
-export const recoverLocation = (draft: GroupDraft): void => {
-  const [location] = sortedEntries(draft.disasters, byBytes).find(([, isOver]) => isOver) ?? []
-  if (location === undefined) return
+/** Ends a disaster that has been cleared, once its location serves as many ANA groups as it has gateways. */
+const endDisaster = (draft: GroupDraft, location: string): boolean => {
   const residents = draft.at(location)
-  if (residents.flatMap((member) => anaGroupsIn(member, 'active')).length === residents.length) {
-    draft.disasters.delete(location)
-    draft.mustPublish = true
-    return
-  }
+  if (residents.flatMap((member) => anaGroupsIn(member, 'active')).length !== residents.length) return false
+  draft.disasters.delete(location)
+  draft.mustPublish = true
+  return true
+}
+
+/** Moves the ANA group of one of the location's missing gateways to an available one. Returns whether such a group is served elsewhere. */
+const moveHome = (draft: GroupDraft, location: string): boolean => {
+  const residents = draft.at(location)
   const heir = residents.find((member) => anaGroupsIn(member, 'active').length > 0)
   for (const { gateway } of residents.filter((member) => !isAvailable(member))) {
     const holder = draft.inMode(gateway.ownAnaGroup, 'active')
-    if (heir && holder && !residents.includes(holder) && !residents.some(isBusy))
-      beginMove(draft, gateway.ownAnaGroup, holder, heir)
+    if (holder === undefined || residents.includes(holder)) continue
+    if (heir && !residents.some(isBusy)) beginMove(draft, gateway.ownAnaGroup, holder, heir)
+    return true
+  }
+  return false
+}
+
+/** Returns ANA groups to their location after `nvme-gw disaster-clear`; from 20.2.5 on, to any location that is not in a disaster. */
+export const recoverLocation = (draft: GroupDraft): void => {
+  const { release, options } = draft.context
+  const isAnyLocation = isAtLeast(configuredInfoOf(release, options).version, [20, 2, 5])
+  const cleared = sortedEntries(draft.disasters, byBytes).flatMap(([name, isOver]) => (isOver ? [name] : []))
+  const all = [...new Set(draft.members.map(({ gateway }) => gateway.location))].sort(byBytes)
+  for (const location of isAnyLocation ? all : cleared.slice(0, 1)) {
+    const isCleared = draft.disasters.get(location)
+    if (isCleared === false) continue
+    if ((isCleared === true && endDisaster(draft, location)) || moveHome(draft, location)) return
   }
 }

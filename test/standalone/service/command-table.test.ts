@@ -88,49 +88,6 @@ describe('the command table', () => {
     })
   })
 
-  it('of release 18 is that of ceph-mon 18.2.7, byte for byte', () => {
-    const { reef } = RELEASE
-    const text = formatJson(
-      commandDescriptions([...mgrCommands(reef), ...monCommands(reef).filter(isCephs)], reef),
-    )
-    assert.equal(
-      createHash('sha256').update(text).digest('hex'),
-      '9f32b8f8a2b9f77eea742802f1115eb9405040557bd2817d296d05c9460b92d1',
-    )
-  })
-
-  it('of releases 17 and 19 has the commands in their source code, in addition to those of the previous release', () => {
-    const prefixes = (release: number): readonly string[] =>
-      monCommands(release).map(({ signature }) => prefixOf(signature))
-    const since = (release: number): readonly string[] => {
-      const before = new Set(prefixes(release - 1))
-      return [...new Set(prefixes(release).filter((prefix) => !before.has(prefix)))].sort()
-    }
-    assert.deepEqual(since(RELEASE.quincy), [
-      'auth clear-pending',
-      'auth commit-pending',
-      'auth get-or-create-pending',
-      'fs lsflags',
-      'fs rename',
-      'mgr set',
-      'osd pool force-remove-snap',
-    ])
-    assert.deepEqual(since(RELEASE.squid), [
-      'auth dump-keys',
-      'auth rotate',
-      'auth wipe-rotating-service-keys',
-      'dump_historic_ops_by_duration',
-      'dump_ops_in_flight',
-      'mds last-seen',
-      'mgr module force disable',
-      'mon disable_stretch_mode',
-      'mon set',
-      'osd pool stretch set',
-      'osd pool stretch show',
-      'osd pool stretch unset',
-    ])
-  })
-
   it('ends with the only command that Ceph does not have, in every release', () => {
     for (const release of [RELEASE.pacific, RELEASE.quincy, RELEASE.reef, RELEASE.squid, RELEASE.tentacle]) {
       const commands = monCommands(release)

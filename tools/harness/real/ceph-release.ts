@@ -1,6 +1,7 @@
 /** The releases of Ceph whose programs tests start: the system's, and newer ones in directories created by tools/ci/ceph-root. */
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
+import { existsSync, readdirSync } from 'node:fs'
 import { resolve } from 'node:path'
 
 /** Gives the command that starts a program of one release; its process becomes that program. */
@@ -47,13 +48,25 @@ export const runProgram = (
 
 /** Undefined when the programs cannot be started. */
 const releaseOf = (programs: CephPrograms): CephRelease | undefined => {
-  const said = spawnSync(...programs('ceph-osd', ['--version']), { encoding: 'utf8' })
+  const said = spawnSync(...programs('ceph-mon', ['--version']), { encoding: 'utf8' })
   const version = /version (\S+)/.exec(said.stdout)?.[1]
   return version === undefined ? undefined : { version, programs }
 }
 
 /** The installed ones of these releases, oldest first: the system's, Debian 13's and Debian testing's. */
-export const cephReleases = (): readonly CephRelease[] =>
-  [systemPrograms, ...NEWER_SUITES.map((suite) => programsIn(resolve(ROOTS, suite)))].flatMap(
+export const cephReleases = (suites = NEWER_SUITES): readonly CephRelease[] =>
+  [systemPrograms, ...suites.map((suite) => programsIn(resolve(ROOTS, suite)))].flatMap(
     (programs) => releaseOf(programs) ?? [],
   )
+
+/** The release with that number: the system's, or that of any root directory in .cache/ceph-root. */
+export const requireRelease = (release: string): CephRelease => {
+  const found = cephReleases(existsSync(ROOTS) ? readdirSync(ROOTS) : []).find(({ version }) =>
+    version.startsWith(`${release}.`),
+  )
+  assert.ok(
+    found,
+    `Ceph ${release} is not installed: use tools/ci/ceph-root, or put a root directory with its programs into ${ROOTS}`,
+  )
+  return found
+}

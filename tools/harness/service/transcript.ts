@@ -4,15 +4,20 @@
  * A transcript is NDJSON, one command a line with its outcome. It was recorded with librados from a single new ceph-mon
  * 16.2.15 without OSDs, with default options except for mon_allow_pool_delete = true.
  */
-import { readFileSync } from 'node:fs'
-import { fileURLToPath } from 'node:url'
+import { createHash } from 'node:crypto'
+import { readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { textOf } from '#base/text.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { optionsOfRelease } from '#ceph/config/release-defaults.ts'
 import { INITIAL_FS_MAP } from '#ceph/map/fs-map/fs-map.ts'
 import { INITIAL_AUTH_STATE } from '#service/auth/state.ts'
 import type { Context } from '#service/contract.ts'
 import { EMPTY_MDS_LEADER_STATE, NO_REPORTS } from '#service/mdsmap/state.ts'
 import { INITIAL_MGRSTAT_STATE } from '#service/mgrstat/state.ts'
 import { osdmapService } from '#service/osdmap/service.ts'
+import { REWORDINGS } from '../../differential/intended.ts'
+import { BACKPORTED_FIELD } from '../../differential/mask.ts'
 import { Harness, testOptions } from './context.ts'
 
 interface Exchange {
@@ -32,11 +37,13 @@ export interface Difference {
   readonly actual: string
 }
 
-const readTranscript = (name: string): readonly Exchange[] =>
-  readFileSync(
-    fileURLToPath(new URL(`../../../test/fixture/service/osdmap/${name}.ndjson`, import.meta.url)),
-    'utf8',
-  )
+const DIRECTORY = join(import.meta.dirname, '../../../test/fixture/service/osdmap')
+
+export const transcriptNames = (): readonly string[] =>
+  readdirSync(DIRECTORY).flatMap((file) => /^(.*)\.ndjson$/.exec(file)?.[1] ?? [])
+
+export const readTranscript = (name: string): readonly Exchange[] =>
+  readFileSync(join(DIRECTORY, `${name}.ndjson`), 'utf8')
     .split('\n')
     .filter((line) => line !== '')
     .map((line) => JSON.parse(line) as Exchange)
@@ -55,12 +62,23 @@ const comparable = (text: string): string =>
     .replace(SPAN, '(since <span>)')
     .replace(SECONDS, '_since":$1<seconds>')
 
-const outcome = (code: number, text: string, data: Buffer): string =>
+export const outcome = (code: number, text: string, data: Buffer): string =>
   comparable(`${code} ${text}\n${textOf(data)}`)
+
+/** An outcome without the differences from later releases that are intended. */
+export const essentialOf = (text: string): string =>
+  REWORDINGS.reduce((rest, { pattern }) => rest.replace(pattern, ''), text.replace(BACKPORTED_FIELD, ''))
+
+/** The code of an outcome, and a hash of the rest. The recordings of later releases keep only this. */
+export const digestOf = (text: string): string =>
+  `${Number.parseInt(text)} ${createHash('sha256').update(essentialOf(text)).digest('base64').slice(0, 6)}`
 
 /** A new osdmap service with the options of the recordings. */
 export const freshOsdmap = (changes: Partial<Context> = {}): Harness<'osdmap'> => {
-  const options = testOptions({ mon_allow_pool_delete: 'true' })
+  const options = optionsOfRelease(
+    testOptions({ mon_allow_pool_delete: 'true' }),
+    changes.release ?? RELEASE.pacific,
+  )
   const others = { mgrstat: INITIAL_MGRSTAT_STATE, auth: INITIAL_AUTH_STATE }
   const harness = Harness.created(osdmapService, { options, ...changes }, others)
   harness.otherPendings = {
@@ -71,25 +89,33 @@ export const freshOsdmap = (changes: Partial<Context> = {}): Harness<'osdmap'> =
   return harness
 }
 
-const inputOf = ({ input, inputBase64 }: Exchange): string | undefined =>
+export const inputOf = ({ input, inputBase64 }: Exchange): string | undefined =>
   inputBase64 === undefined ? input : Buffer.from(inputBase64, 'base64').toString('latin1')
+
+/** Our outcome of each command of a transcript, in a cluster of `release`. */
+export const outcomesOf = (name: string, changes: Partial<Context> = {}): readonly string[] => {
+  const harness = freshOsdmap(changes)
+  return readTranscript(name).map((exchange) => {
+    harness.wait(1000)
+    return attempt(() => {
+      const reply = harness.command(exchange.command, inputOf(exchange))
+      return outcome(reply.code, reply.text, reply.data)
+    })
+  })
+}
 
 /** Where our replies differ from the recorded ones. */
 export const playTranscript = (name: string): readonly Difference[] => {
-  const harness = freshOsdmap()
-  const differences: Difference[] = []
-  for (const exchange of readTranscript(name)) {
-    const { command, code, text, data = '', base64 } = exchange
-    harness.wait(1000)
-    const recorded = base64 === undefined ? Buffer.from(data) : Buffer.from(base64, 'base64')
-    const expected = outcome(code, text, recorded)
-    const actual = attempt(() => {
-      const reply = harness.command(command, inputOf(exchange))
-      return outcome(reply.code, reply.text, reply.data)
-    })
-    if (actual !== expected) differences.push({ command: JSON.stringify(command), expected, actual })
-  }
-  return differences
+  const outcomes = outcomesOf(name)
+  return readTranscript(name).flatMap(({ command, code, text, data = '', base64 }, at) => {
+    const expected = outcome(
+      code,
+      text,
+      base64 === undefined ? Buffer.from(data) : Buffer.from(base64, 'base64'),
+    )
+    const actual = outcomes[at] ?? ''
+    return actual === expected ? [] : [{ command: JSON.stringify(command), expected, actual }]
+  })
 }
 
 const attempt = (run: () => string): string => {

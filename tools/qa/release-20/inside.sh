@@ -19,7 +19,7 @@ program() {
   printf '#!/bin/bash\n%s\n' "$2" >"/mnt/bin/$1"
   chmod +x "/mnt/bin/$1"
 }
-[ "$QA_MONITOR" = real ] || program ceph-mon 'exec /mnt/project/bin/ceph-mon --monclave-release tentacle "$@"'
+[ "$QA_MONITOR" = real ] || program ceph-mon "exec /mnt/project/bin/ceph-mon --monclave-release $QA_RELEASE \"\$@\""
 # The scripts ask only for kernel.core_pattern, and would change it if it were a pipe.
 program sysctl 'echo /mnt/cores/core'
 program sudo 'exec env "$@"'

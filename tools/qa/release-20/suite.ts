@@ -1,7 +1,8 @@
-/** The tests of Ceph 20, which run in a Debian root directory that has its packages. */
+/** The tests of Ceph 20 and later, which run in a Debian root directory that has their programs. */
 import { existsSync, readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
+import { releaseName } from '#ceph/codec/type/release.ts'
 import { cachedPath, cacheDirectories } from '#io/download/cache-directory.ts'
 import { cacheNameOf, FILES, platformName } from '#io/download/rocksdb-file.ts'
 import type { Implementation } from '#tools/harness/real/quorum-cluster.ts'
@@ -28,9 +29,10 @@ const PACKAGES: Readonly<Record<string, string>> = {
   xmlstarlet: 'xmlstarlet',
 }
 
-export const isCheckoutOf20 = (checkout: string): boolean => {
+/** Zero for a directory that is no checkout. */
+export const releaseOfCheckout = (checkout: string): number => {
   const file = join(checkout, 'src/ceph_release')
-  return existsSync(file) && parseInt(readFileSync(file, 'utf8')) === 20
+  return existsSync(file) ? parseInt(readFileSync(file, 'utf8')) : 0
 }
 
 /** A case has no network from which its monitors could fetch the library. */
@@ -41,8 +43,9 @@ const rocksdbPath = (): string | undefined => {
   return file === undefined ? undefined : cachedPath(cacheDirectories('rocksdb'), cacheNameOf(file))
 }
 
-const variablesOf = ({ command, cluster }: Case20, as: Implementation): readonly string[] =>
+const variablesOf = ({ command, cluster }: Case20, as: Implementation, release: number): readonly string[] =>
   Object.entries({
+    RELEASE: releaseName(release),
     MONITOR: as,
     COMMAND: command,
     MONS: cluster.mons,
@@ -57,9 +60,10 @@ const variablesOf = ({ command, cluster }: Case20, as: Implementation): readonly
 
 /** The suite of `checkout`, or what the user must provide first. */
 export const suiteOf20 = (checkout: string, root: string): E.Either<string, Suite> => {
+  const release = releaseOfCheckout(checkout)
   if (root === '')
     return E.left(
-      `the tests of Ceph 20 need CEPH_ROOT=DIR, a Debian root directory with Ceph 20 and: ${Object.keys(PACKAGES).join(' ')}`,
+      `the tests of Ceph ${release} need CEPH_ROOT=DIR, a Debian root directory with that release and: ${Object.keys(PACKAGES).join(' ')}`,
     )
   const missing = Object.entries(PACKAGES).filter(
     ([, program]) => !existsSync(join(root, 'usr/bin', program)),
@@ -72,13 +76,18 @@ export const suiteOf20 = (checkout: string, root: string): E.Either<string, Suit
   if (rocksdb === undefined) return E.left('RocksDB is not in the cache: run bin/monclave fetch')
   const mounted = [resolve(root), checkout, process.execPath, rocksdb]
   return E.right({
-    directory: '20',
-    version: '20',
+    directory: String(release),
+    version: String(release),
     timeoutSeconds: 1200,
     cases: casesOf20(checkout).map((one) => ({
       ...one,
       launch: (as, directory) => ({
-        command: [join(import.meta.dirname, 'enter.sh'), directory, ...mounted, ...variablesOf(one, as)],
+        command: [
+          join(import.meta.dirname, 'enter.sh'),
+          directory,
+          ...mounted,
+          ...variablesOf(one, as, release),
+        ],
         env: { PATH: '/usr/sbin:/usr/bin:/sbin:/bin' },
       }),
     })),

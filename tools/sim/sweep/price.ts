@@ -22,6 +22,8 @@ const PRICES: readonly Price[] = [
   { kinds: ['loss'], from: 50, to: 70, longestMax: () => 60 },
   // The monitor stays a member, and its heartbeats make TCP back off from the beginning of each outage.
   { kinds: ['outage', 'link'], from: 1.2, to: 4.5, gapMax: 3, longestMax: () => 20 },
+  // Likewise: TCP retransmits after 0.2, 0.6 and 1.4 s, so the first packet of an outage of 0.7 s arrives after more than a second.
+  { kinds: ['outage', 'link'], from: 0.7, to: 0.7, gapMax: 3, longestMax: () => 2 },
   // The monitor joins in each gap, so each outage costs a failover.
   { kinds: ['outage', 'link'], from: 7, to: 12, gapMax: 3, longestMax: () => 3 },
 ]

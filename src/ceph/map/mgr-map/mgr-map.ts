@@ -62,7 +62,8 @@ export interface MgrControl {
   /** Bits of MGR_FLAG. */
   readonly flags: bigint
   /** Always-on modules that the operator has force-disabled. */
-  readonly forceDisabledModules: ReadonlySet<string>
+  /** Absent in version 13, which release 17 writes. */
+  readonly forceDisabledModules?: ReadonlySet<string>
 }
 
 /** Flags of the mgrmap. Source: ceph src/mon/MgrMap.h. */
@@ -154,7 +155,15 @@ export const initialMgrMap = (
 
 /** Returns `map` with defaults for the fields that `release` requires and `map` lacks. */
 export const withReleaseDefaults = (map: MgrMap, release: number): MgrMap =>
-  release >= SINCE.mgrFlags && map.control === undefined ? { ...map, control: NO_MGR_CONTROL } : map
+  release < SINCE.mgrFlags || map.control?.forceDisabledModules !== undefined
+    ? map
+    : {
+        ...map,
+        control: {
+          ...(release < SINCE.forceDisabledModules ? { flags: 0n } : NO_MGR_CONTROL),
+          ...map.control,
+        },
+      }
 
 const STANDBY_V = 4
 
@@ -221,11 +230,18 @@ export const decodeMgrMap = (r: Reader): MgrMap =>
 
 const decodeControl = (r: Reader, structV: number): MgrControl => ({
   flags: r.u64(),
-  forceDisabledModules: structV >= MAP_V_CONTROL ? r.set(r.string) : new Set(),
+  ...(structV >= MAP_V_CONTROL ? { forceDisabledModules: r.set(r.string) } : {}),
 })
 
+const versionOf = ({ control }: MgrMap): number =>
+  control === undefined
+    ? MAP_V_CLIENT_NAMES
+    : control.forceDisabledModules === undefined
+      ? MAP_V_FLAGS
+      : MAP_V_CONTROL
+
 export const encodeMgrMap = (w: Writer, map: MgrMap): void =>
-  w.versioned(map.control === undefined ? MAP_V_CLIENT_NAMES : MAP_V_CONTROL, MAP_COMPAT, () => {
+  w.versioned(versionOf(map), MAP_COMPAT, () => {
     w.u32(map.epoch)
     encodeEntityAddrvec(w, map.activeAddrs)
     w.u64(map.activeGid)
@@ -248,7 +264,8 @@ export const encodeMgrMap = (w: Writer, map: MgrMap): void =>
     w.array(map.clients, (out, client) => out.string(client.name))
     if (map.control === undefined) return
     w.u64(map.control.flags)
-    w.set(map.control.forceDisabledModules, byBytes, putString)
+    if (map.control.forceDisabledModules !== undefined)
+      w.set(map.control.forceDisabledModules, byBytes, putString)
   })
 
 export const mgrMapBytes = (map: MgrMap): Buffer => toBytes((w) => encodeMgrMap(w, map))

@@ -86,8 +86,8 @@ export const TELL_ONLY_COMMANDS: readonly MonitorCommand[] = [
   tellOnlyCommand('sessions', 'list existing sessions', 'r'),
   tellOnlyCommand('dump_historic_ops', 'show recent ops', 'r'),
   tellOnlyCommand('dump_historic_ops_by_duration', 'show recent ops sorted by duration', 'r', {
-    since: RELEASE.squid,
+    since: RELEASE.reef,
   }),
   tellOnlyCommand('dump_historic_slow_ops', 'show recent slow ops', 'r'),
-  tellOnlyCommand('dump_ops_in_flight', 'show the ops currently in flight', 'r', { since: RELEASE.squid }),
+  tellOnlyCommand('dump_ops_in_flight', 'show the ops currently in flight', 'r', { since: RELEASE.reef }),
 ]

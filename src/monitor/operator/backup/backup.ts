@@ -85,7 +85,9 @@ const enqueueJob = (turn: Turn<'backup'>, job: BackupJob): void => {
 const startJob = (turn: Turn<'backup'>, { work }: BackupJob): void => {
   const { backup } = turn.state
   if (work !== 'cleanup')
-    turn.update({ backup: { ...backup, triedMs: turn.now, ranks: mdsRankCountsOf(turn.state) } })
+    turn.update({
+      backup: { ...backup, triedMs: turn.now, startedMs: turn.steadyMs, ranks: mdsRankCountsOf(turn.state) },
+    })
   turn.emit({ _tag: 'Maintain', task: buildBackupRequest(turn, work) })
 }
 
@@ -122,7 +124,7 @@ export const handleBackupEnded = (turn: Turn<'backup' | 'request'>, outcome: Bac
       cleanedMs: isCleanup ? turn.now : backup.cleanedMs,
     },
   })
-  if (!isCleanup) countOutcome(turn, outcome)
+  countOutcome(turn, isCleanup, outcome)
   logOutcome(turn, finishedJob, outcome)
   if (finishedJob.requester !== undefined)
     sendReply(turn, finishedJob.requester, toCommandReply(finishedJob.work, outcome))
@@ -138,10 +140,16 @@ export const handleDiskMeasured = (turn: Turn<'backup'>, { reclaimed }: DiskUsag
     turn.update({ backup: { ...backup, failure: 'its backup was removed to leave room for the store' } })
 }
 
-const countOutcome = (turn: Turn, { made, failure }: BackupOutcome): void => {
-  if (made === undefined && failure === undefined) return
-  turn.count('mon.backup_started')
-  turn.count(made === undefined ? 'mon.backup_failed' : 'mon.backup_success')
+const countOutcome = (turn: Turn, isCleanup: boolean, { made, removed, failure }: BackupOutcome): void => {
+  for (let i = 0; i < removed; i++) turn.count('mon.backup_cleanup_deleted')
+  if (isCleanup) {
+    turn.count('mon.backup_cleanup_started')
+    turn.count(failure === undefined ? 'mon.backup_cleanup_success' : 'mon.backup_cleanup_failed')
+  } else if (made !== undefined || failure !== undefined) {
+    turn.count('mon.backup_started')
+    turn.count(made === undefined ? 'mon.backup_failed' : 'mon.backup_success')
+    turn.measure('mon.backup_duration', turn.steadyMs - (turn.state.backup.startedMs ?? turn.steadyMs))
+  }
 }
 
 const logOutcome = (turn: Turn, { work }: BackupJob, { made, removed, failure }: BackupOutcome): void => {

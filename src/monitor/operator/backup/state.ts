@@ -20,6 +20,8 @@ export interface BackupState extends BackupHealth {
   readonly repliedMs: ReadonlyMap<number, number>
   /** The `ranks` field of the last BackupRequest that asked for a new backup. */
   readonly ranks?: string
+  /** When the last backup began, on the `steadyMs` clock. */
+  readonly startedMs?: number
   /** The queue; its first job is running. */
   readonly jobs: readonly BackupJob[]
   /** When old backups were last removed, in ms since 1970. */

@@ -16,6 +16,7 @@ const bytes = { unit: COUNTER_UNIT.bytes } as const
 const lowPriority = { priority: 0 } as const
 const worker = { labels: { id: '0' }, since: reef } as const
 const untilPacific = { until: pacific } as const
+const sinceUmbrella = { since: RELEASE.umbrella } as const
 const sinceQuincy = { since: quincy } as const
 
 export const COUNTER_TABLE = {
@@ -51,6 +52,11 @@ export const COUNTER_TABLE = {
   'mon.backup_started': count('Backups that were tried'),
   'mon.backup_success': count('Backups that were made'),
   'mon.backup_failed': count('Backups that failed'),
+  'mon.backup_duration': latency('Time that a backup took', sinceUmbrella),
+  'mon.backup_cleanup_started': count('Cleanups of old backups that were tried', sinceUmbrella),
+  'mon.backup_cleanup_success': count('Cleanups that succeeded', sinceUmbrella),
+  'mon.backup_cleanup_failed': count('Cleanups that failed', sinceUmbrella),
+  'mon.backup_cleanup_deleted': gauge('Old backups that were removed', sinceUmbrella),
 
   'paxos.start_leader': count('Starts in leader role'),
   'paxos.start_peon': count('Starts in peon role'),

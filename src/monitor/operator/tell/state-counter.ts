@@ -4,6 +4,7 @@
  * Source: ceph src/mon/Monitor.cc Monitor::preinit; src/common/Throttle.cc Throttle::Throttle; src/common/ceph_context.cc
  *         CephContext::_enable_perf_counter, _refresh_perf_values.
  */
+import { RELEASE } from '#ceph/codec/type/release.ts'
 import { pendingBytes } from '#monitor/client/request/request-bytes.ts'
 import type { LimitOption } from '#monitor/client/request/request-table.ts'
 import type { MonitorState } from '#monitor/core/state.ts'
@@ -60,6 +61,16 @@ export const STATE_COUNTERS: readonly PerfCounter[] = [
     path: 'mon.backup_last_success',
     ...duration('When the newest backup was made, as Unix time'),
     value: ({ backup }: MonitorState) => backup.newestMs ?? 0,
+  },
+  {
+    path: 'mon.backup_last_failed',
+    ...duration('When the last backup began, as Unix time, if it has failed', { since: RELEASE.umbrella }),
+    value: ({ backup }: MonitorState) => (backup.failure === undefined ? 0 : (backup.triedMs ?? 0)),
+  },
+  {
+    path: 'mon.backup_cleanup_running',
+    ...gauge('Whether old backups are being removed', { since: RELEASE.umbrella }),
+    value: ({ backup }: MonitorState) => Number(backup.jobs[0]?.work === 'cleanup'),
   },
   ...throttle('mon_client_bytes'),
   ...throttle('mon_daemon_bytes'),

@@ -13,11 +13,11 @@ import { withEntity } from '../state.ts'
 export const authRotate = serviceCommand({
   service: 'auth',
   signature:
-    'auth rotate name=entity,type=CephString name=key_type,type=CephString,req=false,positional=false',
+    'auth rotate name=entity,type=CephString name=key_type,type=CephString,req=false,positional=false,since=19',
   help: 'rotate entity key',
   module: 'auth',
   perms: 'rwx',
-  since: RELEASE.squid,
+  since: RELEASE.reef,
   update: (context, { auth: pending }, request, command) => {
     const name = parseEntityArg(command.args.entity)
     if (E.isLeft(name)) return name

@@ -35,7 +35,7 @@ export const mgrModuleEnable = serviceCommand({
 /** Returns the reply if `module` cannot be enabled or is already enabled; otherwise undefined. */
 const earlyReply = (map: MgrMap, module: string, force: boolean): CommandReply | undefined => {
   if (module === '') return failed(ERRNO.EINVAL, '')
-  const isForcedOff = map.control?.forceDisabledModules.has(module) === true
+  const isForcedOff = map.control?.forceDisabledModules?.has(module) === true
   if (alwaysOnModules(map).has(module) && !isForcedOff)
     return done(`module '${module}' is already enabled (always-on)`)
   const info = map.availableModules.find(({ name }) => name === module)

@@ -15,7 +15,7 @@ import { alwaysOnModules } from '../modules.ts'
 
 export const mgrModuleForceDisable = serviceCommand({
   service: 'mgr',
-  since: RELEASE.squid,
+  since: RELEASE.reef,
   signature:
     'mgr module force disable name=module,type=CephString name=yes_i_really_mean_it,type=CephBool,req=false',
   help: 'force disable a always-on mgr module',
@@ -27,7 +27,7 @@ export const mgrModuleForceDisable = serviceCommand({
     if (module === '') return replied(request, failed(ERRNO.EINVAL, "Module name wasn't passed!"))
     if (!alwaysOnModules(map).has(module))
       return replied(request, failed(ERRNO.EINVAL, `Always-on module named "${module}" does not exist`))
-    if (control.forceDisabledModules.has(module))
+    if (control.forceDisabledModules?.has(module) === true)
       return replied(request, done(`Module "${module}" is already disabled`))
     if (!isConfirmed)
       return replied(
@@ -40,7 +40,7 @@ export const mgrModuleForceDisable = serviceCommand({
             ' If you are sure that you wish to continue, run again with --yes-i-really-mean-it',
         ),
       )
-    const forceDisabledModules = new Set([...control.forceDisabledModules, module])
+    const forceDisabledModules = new Set(control.forceDisabledModules).add(module)
     const modules = new Set([...map.modules].filter((name) => name !== module))
     return prepared(
       request,

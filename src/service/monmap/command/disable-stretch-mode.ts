@@ -14,7 +14,7 @@ import { withMonmap } from '../change.ts'
 
 export const monDisableStretchMode = serviceCommand({
   service: 'monmap',
-  since: RELEASE.squid,
+  since: RELEASE.reef,
   signature:
     'mon disable_stretch_mode name=crush_rule,type=CephString,req=false name=yes_i_really_mean_it,type=CephBool,req=false',
   help: 'disable stretch mode, reverting to normal peering rules',

@@ -32,7 +32,8 @@ export const monEnableStretchMode = serviceCommand({
     if (E.isLeft(chosen)) return chosen
     const tiebreaker = chosen.right
     const problem =
-      siteProblem(monmap, tiebreaker, divider) ?? noLeaderProblem(withTiebreaker(monmap, tiebreaker))
+      (isAutomatic ? undefined : siteProblem(monmap, tiebreaker, divider)) ??
+      noLeaderProblem(withTiebreaker(monmap, tiebreaker))
     if (problem !== undefined) return replied(request, problem)
     const osdmap = withStretchModeEnabled(context, pendings.osdmap, rule, divider)
     if (E.isLeft(osdmap)) return osdmap

@@ -44,16 +44,8 @@ export const osdRequireOsdRelease = serviceCommand({
   ) => {
     const release = releaseOfName(name, context.release)
     if (release === undefined) return replied(request, failed(ERRNO.EINVAL, `unrecognized release ${name}`))
-    if (
-      release === context.committed.osdmap.map.requireOsdRelease &&
-      release >= oldestRequirableRelease(context)
-    )
-      return replied(request, done())
-    const refusal = (context.release >= SINCE.osdReleaseWindow ? checkReleaseWindow : checkClusterReady)(
-      context,
-      release,
-      isConfirmed,
-    )
+    if (release === context.committed.osdmap.map.requireOsdRelease) return replied(request, done())
+    const refusal = checkClusterReady(context, release, isConfirmed)
     if (refusal !== undefined) return replied(request, failed(ERRNO.EPERM, refusal))
     const osdmap = withInc(pendings.osdmap, { newRequireOsdRelease: release })
     const successResult = prepared(request, { osdmap }, done(downOsdsNotice(context, release)))
@@ -83,7 +75,12 @@ const oldestRequirableRelease = ({ release }: Context): number =>
 
 const checkClusterReady = (context: Context, release: number, isConfirmed: boolean): string | undefined => {
   const { map } = context.committed.osdmap
+  const oldest = oldestRequirableRelease(context)
+  // Release 20 alone has kept the limit of its predecessor.
+  const isVeryOld = map.requireOsdRelease < oldest - Number(context.release === RELEASE.tentacle)
+  if (isVeryOld && !isConfirmed) return VERY_OLD_RELEASE_ERROR
   if (countUpOsds(map) === 0 && !isConfirmed) return NO_OSDS_UP_ERROR
+  if (release < oldest) return 'not supported for this release'
   const feature = SERVER_FEATURES.get(release)
   if (feature === undefined || release > NEWEST_TESTED_RELEASE) return 'not supported for this release yet'
   if (context.monmap.minMonRelease < release) return `not all mons are ${releaseName(release)}`
@@ -91,15 +88,6 @@ const checkClusterReady = (context: Context, release: number, isConfirmed: boole
   if ((upOsdFeatures(map) & mask) !== mask && !isConfirmed)
     return `not all up OSDs have CEPH_FEATURE_${feature} feature`
   return release < map.requireOsdRelease ? CANNOT_LOWER_ERROR : undefined
-}
-
-const checkReleaseWindow = (context: Context, release: number, isConfirmed: boolean): string | undefined => {
-  const { map } = context.committed.osdmap
-  if (release < oldestRequirableRelease(context)) return 'not supported for this release'
-  // Release 20 alone has kept the limit of its predecessor.
-  const oldest = oldestRequirableRelease(context) - Number(context.release === RELEASE.tentacle)
-  if (map.requireOsdRelease < oldest && !isConfirmed && countUpOsds(map) > 0) return VERY_OLD_RELEASE_ERROR
-  return checkClusterReady(context, release, isConfirmed)
 }
 
 /**

@@ -225,6 +225,30 @@ describe('two NVMe-oF gateways', () => {
   })
 })
 
+describe('the ANA group of a dead NVMe-oF gateway, which another location serves', () => {
+  for (const [version, expected] of [
+    ['20.2.4', '2 | 1,3'],
+    ['20.2.5', '1,2 | 3'],
+  ] as const)
+    it(`${version === '20.2.4' ? 'stays there' : 'returns when a gateway of its own location does'} in ${version}`, async () => {
+      const side = new OurSide({ monclave_ceph_version: `ceph version ${version} (0) tentacle (stable)` })
+      for (const [n, location] of [
+        [1, 'east'],
+        [2, 'east'],
+        [3, 'west'],
+      ] as const) {
+        await side.take(gatewayCommand('create', { id: `gw${n}` }))
+        await side.take(gatewayCommand('set-location', { id: `gw${n}`, location }))
+        await side.take({ _tag: 'Start', n })
+      }
+      await run(side, [1, 2, 3], 40)
+      await run(side, [3], 40)
+      await side.take({ _tag: 'Start', n: 2 })
+      await run(side, [2, 3], 60)
+      assert.equal(served(side).replace(/.*? \| /, ''), expected)
+    })
+})
+
 it('a beacon of an NVMe-oF gateway that is truncated, or has an unknown availability, is not decoded', () => {
   const raw = encodeMessage(beaconOf(1), { tid: 0n })
   for (let length = 0; length < raw.front.length; length++)

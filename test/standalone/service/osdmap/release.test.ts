@@ -35,7 +35,7 @@ const require = (harness: Harness<'osdmap'>, release: string, sure = false): str
 describe('osd require-osd-release in a cluster of release 20', () => {
   it('accepts the cluster’s own release, refuses those more than two older, and cannot be lowered', () => {
     const harness = upgraded()
-    assert.equal(require(harness, 'pacific', true), 'not supported for this release')
+    assert.equal(require(harness, 'octopus', true), 'not supported for this release')
     assert.equal(require(harness, 'quincy', true), 'not supported for this release')
     assert.equal(require(harness, 'tentacle', true), '')
     assert.equal(harness.state.map.requireOsdRelease, RELEASE.tentacle)

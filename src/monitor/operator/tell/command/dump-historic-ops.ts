@@ -40,7 +40,7 @@ export const dumpHistoricOps = tellCommand({
 export const dumpHistoricOpsByDuration = tellCommand({
   signature: 'dump_historic_ops_by_duration',
   help: 'show recent ops sorted by duration',
-  since: RELEASE.squid,
+  since: RELEASE.reef,
   audit: 'info',
   run: historicOpsHandler((a, b) => durationMsOf(b) - durationMsOf(a)),
 })

@@ -23,5 +23,5 @@ export const ops = tellCommand({
 export const dumpOpsInFlight = tellCommand({
   ...ops,
   signature: 'dump_ops_in_flight',
-  since: RELEASE.squid,
+  since: RELEASE.reef,
 })

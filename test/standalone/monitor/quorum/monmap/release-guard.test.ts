@@ -222,7 +222,7 @@ it('what only a later release has is refused with the way to raise the release',
   start([])
   ask('osd pool create', { pool: 'p' })
   for (const [prefix, args, later] of [
-    ['auth rotate', { entity: 'mgr.x' }, 'squid'],
+    ['auth rotate', { entity: 'mgr.x' }, 'reef'],
     ['osd require-osd-release', { release: 'reef' }, 'reef'],
     ['osd set-require-min-compat-client', { version: 'squid' }, 'squid'],
     ['osd pool set', { pool: 'p', var: 'allow_ec_optimizations', val: 'true' }, 'tentacle'],

@@ -8,13 +8,14 @@ import { outputProblem } from '#io/os/write-output.ts'
 import { listTraceFiles } from '#toolkit/cli/read-trace.ts'
 import { inputsBeside } from '#toolkit/cli/write-report.ts'
 import { tla2toolsJar } from '../tlc/fetch-tla2tools.ts'
+import type { Refusal } from '../trace/contradiction.ts'
 import { type Entry, isGap, isStep } from '../trace/entry.ts'
 import { judge } from '../trace/judge.ts'
 import type { Counts } from '../trace/translate.ts'
 import { CLOCK_ERROR_MS, countsText, countText, EXIT, progressReporter } from './check-result.ts'
 import { type Clock, msOf } from './clocks.ts'
 import { catchReadError } from './read-lines.ts'
-import { type Refusal, replayTraces } from './replay-traces.ts'
+import { replayTraces } from './replay-traces.ts'
 import { RESTART, TraceReader } from './trace-reader.ts'
 import {
   commonPeriod,
@@ -140,9 +141,12 @@ const checkWithTlc = async (
   )
   if (line !== undefined) {
     const origin = readers.find(({ name }) => name === line.node)?.origins.get(line) ?? directory
-    const reason = `${origin}: mon.${line.node}, ${line.action}: ${text}`
-    print(reason)
-    print(page.writeFailure(line, reason, title, out))
+    const refusal = page.explain({
+      at: line,
+      reason: `${origin}: mon.${line.node}, ${line.action}${'numbers' in line ? ` ${JSON.stringify(line.numbers)}` : ''}: ${text}`,
+    })
+    print(refusal.reason)
+    print(page.writeFailure(refusal, title, out))
   } else if (verdict !== 'conforms' && out !== undefined)
     print(page.write({ by: 'tlc', verdict, text }, title, out))
   if (verdict !== 'conforms') {
@@ -174,35 +178,40 @@ const checkWithHandlers = async (
   { out }: TraceOptions,
   print: Print,
 ): Promise<number> => {
-  if (out === undefined) return replayTraces(monitors, print)
   const lines: string[] = []
-  const refusals: Refusal[] = []
   const record = (text: string): void => {
     print(text)
     if (!/ so far$| of CPU time/.test(text)) lines.push(text)
   }
-  const code = await replayTraces(monitors, record, (refusal) => refusals.push(refusal))
-  const refusal = code === EXIT.violates ? refusals[0] : undefined
-  const page = new VerdictPage()
-  let refused: Entry | undefined
-  for (const { reader } of monitors) {
-    let leftCount = Infinity
-    for await (const entry of reader.entries(false)) {
-      const origin = reader.origins.get(entry)
-      page.add(entry, origin)
-      if (origin !== undefined && origin === refusal?.origin)
-        [refused, leftCount] = [entry, ENTRIES_AFTER_REFUSAL]
-      if (leftCount-- === 0) break
+  const { code, verdict: text, stops } = await replayTraces(monitors, record)
+  if (code === EXIT.violates || out !== undefined) {
+    const page = new VerdictPage()
+    const refusals: Refusal[] = []
+    for (const { reader } of monitors) {
+      const stop = stops.find(({ node }) => node === reader.name)
+      let leftCount = Infinity
+      for await (const entry of reader.entries(false)) {
+        const origin = reader.origins.get(entry)
+        page.add(entry, origin)
+        if (stop !== undefined && origin === stop.origin) {
+          refusals[stops.indexOf(stop)] = { at: entry, reason: stop.reason }
+          leftCount = ENTRIES_AFTER_REFUSAL
+        }
+        if (leftCount-- === 0) break
+      }
     }
+    const title = basename(resolve(directory))
+    const refusal =
+      code === EXIT.violates && refusals[0] !== undefined ? page.explain(refusals[0]) : undefined
+    for (const line of refusal?.reason.split('\n').slice(0, -1) ?? []) print(line)
+    const verdict = code === EXIT.conforms ? 'conforms' : code === EXIT.violates ? 'violates' : 'notChecked'
+    const link =
+      refusal === undefined
+        ? page.write({ by: 'handlers', verdict, text: [...lines, text].join('; ') }, title, out)
+        : page.writeFailure(refusal, title, out)
+    print(link)
   }
-  const verdict = code === EXIT.conforms ? 'conforms' : code === EXIT.violates ? 'violates' : 'notChecked'
-  const title = basename(resolve(directory))
-  const link =
-    refused === undefined || refusal === undefined
-      ? page.write({ by: 'handlers', verdict, text: lines.join('; ') }, title, out)
-      : page.writeFailure(refused, refusal.reason, title, out)
-  // The verdict stays the last line of stdout.
-  process.stderr.write(`${link}\n`)
+  print(text)
   return code
 }
 

@@ -61,22 +61,34 @@ const resourceUsageText = (events: number): string => {
 }
 
 /** A line that the handlers do not allow. `origin` is its path and line number. */
-export interface Refusal {
+interface Stop {
+  readonly node: string
   readonly origin: string | undefined
   readonly reason: string
 }
 
-/** Prints the result and returns the exit code. */
+interface Replay {
+  readonly code: number
+  /** The last line of the output, which is not printed yet. */
+  readonly verdict: string
+  /** The next line of each monitor that cannot go on, the most likely cause first. */
+  readonly stops: readonly Stop[]
+}
+
+const notChecked = (why: string): Replay => ({
+  code: EXIT.notChecked,
+  verdict: `NOT CHECKED: ${why}`,
+  stops: [],
+})
+
 export const replayTraces = async (
   monitors: readonly MonitorSurvey[],
   print: (text: string) => void,
-  onRefusal?: (refusal: Refusal) => void,
-): Promise<number> => {
+): Promise<Replay> => {
   const partial = monitors.find(({ beginsLate, gaps }) => beginsLate || gaps.length > 0)
   if (partial !== undefined) {
     const why = partial.beginsLate ? 'does not begin with its first start' : 'has a gap'
-    print(`NOT CHECKED: the trace of mon.${partial.reader.name} ${why}, so only TLC can check it`)
-    return EXIT.notChecked
+    return notChecked(`the trace of mon.${partial.reader.name} ${why}, so only TLC can check it`)
   }
   const rankOf = new Map(monitors.map(({ reader }, at) => [reader.name, at]))
   const walks: readonly (readonly [string, () => Promise<LongReport>])[] = [
@@ -105,29 +117,24 @@ export const replayTraces = async (
     print(
       `${machine}: ${lineCount.toLocaleString('en')} events, ${fieldCount.toLocaleString('en')} fields compared with the handlers of this build`,
     )
-    if (verdict === 'conforms' && lineCount === 0) {
-      print(`NOT CHECKED: the traces have no ${machine} events`)
-      return EXIT.notChecked
-    }
+    if (verdict === 'conforms' && lineCount === 0) return notChecked(`the traces have no ${machine} events`)
     if (verdict === 'conforms') continue
     // A line that lacks its cause may only be waiting for the one that is wrong.
     const heads = rejected().toSorted(
       (a, b) => Number(UNSEEN_CAUSE.test(a.reason)) - Number(UNSEEN_CAUSE.test(b.reason)),
     )
-    for (const [at, { line, reason }] of heads.entries()) {
+    const stops = heads.map(({ line, reason }, at) => {
       const origin = monitors.find(({ reader }) => reader.name === line.node)?.reader.origins.get(line)
       const text = `${origin === undefined ? '' : `${origin}: `}mon.${line.node}, event ${line.n} of its process, ${line.action}: ${reason}`
       print(at === 0 ? text : `  also stopped: ${text}`)
-      if (at === 0) onRefusal?.({ origin, reason: text })
-    }
+      return { node: line.node, origin, reason: text }
+    })
     // A trace has ended, and the others wait for its messages: it may have been copied before them.
     const hasEndedEarly =
       heads.length < monitors.length && heads.every(({ reason }) => UNSEEN_CAUSE.test(reason))
     const [code, text] = VERDICT[hasEndedEarly ? 'outOfModel' : verdict]
-    print(text)
-    return code
+    return { code, verdict: text, stops }
   }
   print(resourceUsageText(events))
-  print(VERDICT.conforms[1])
-  return VERDICT.conforms[0]
+  return { code: VERDICT.conforms[0], verdict: VERDICT.conforms[1], stops: [] }
 }

@@ -6,10 +6,13 @@ import { pathToFileURL } from 'node:url'
 import * as E from 'fp-ts/lib/Either.js'
 import { writePage } from '#toolkit/cli/write-report.ts'
 import type { Check, Conclusion, Verdict } from '#toolkit/report/verdict.ts'
+import { explained, type Refusal } from '../trace/contradiction.ts'
 import { type Entry, isStep } from '../trace/entry.ts'
 
 /** At least this many of each monitor, which is more than a window of TLC has. */
 const ENTRIES_KEPT = 12_000
+
+const temporaryPage = (): string => join(mkdtempSync(join(tmpdir(), 'monclave-report-')), 'report.html')
 
 export class VerdictPage {
   private isCut = false
@@ -28,19 +31,18 @@ export class VerdictPage {
   }
 
   /** For a trace without a failed line. Returns the link, or why there is none. */
-  write(conclusion: Conclusion, title: string, out: string): string {
+  write(conclusion: Conclusion, title: string, out = temporaryPage()): string {
     const text = conclusion.text + (this.isCut ? '. This page shows only the end of the trace' : '')
     const page = this.writeSteps({ lines: {}, checks: [], conclusion: { ...conclusion, text } }, title, out)
     return E.isLeft(page) ? `no page: ${page.left}` : pathToFileURL(resolve(out)).href
   }
 
+  explain(refusal: Refusal): Refusal {
+    return explained(refusal, [...this.recent.values()].flat(), (entry) => this.origins.get(entry))
+  }
+
   /** Returns the link, or why there is none. The page has only steps, so an effect is shown at the step before it. */
-  writeFailure(
-    failed: Entry,
-    reason: string,
-    title: string,
-    out = join(mkdtempSync(join(tmpdir(), 'monclave-report-')), 'report.html'),
-  ): string {
+  writeFailure({ at: failed, reason }: Refusal, title: string, out = temporaryPage()): string {
     const { node } = failed
     const own = this.recent.get(node) ?? []
     const line = Math.max(0, own.slice(0, own.indexOf(failed) + 1).filter(isStep).length - 1)

@@ -2,10 +2,12 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import type { TraceLine } from '#consensus/trace/line.ts'
+import { parseDefinitions } from '#toolkit/report/definition.ts'
 import { buildPage, type Page } from '#toolkit/report/make-page.ts'
 import type { LinePosition, Message } from '#toolkit/report/match-messages.ts'
 import { packPage } from '#toolkit/report/pack-page.ts'
 import type { Machine } from '#toolkit/report/page-data.ts'
+import { moduleTexts } from './definition.ts'
 import { type Model, SPEC } from './manifest.ts'
 import { stateChanges, valueText } from './steps.ts'
 import { asItems, byRank, formatValue, parseState, type TlaState, type TlaValue } from './tla-value.ts'
@@ -60,6 +62,32 @@ const queueChanges = (before: TlaState, after: TlaState): readonly QueueChange[]
     }),
   )
 
+const hasChanged = (before: TlaState, after: TlaState, rank: number): boolean =>
+  JSON.stringify(monitorFields(before, rank)) !== JSON.stringify(monitorFields(after, rank))
+
+/**
+ * Names the steps that take a message in a model of liveness, which TLC reports as `LiveNext`. There a pair of monitors either always
+ * or never loses its messages, and it does not if one of them changes its receiver.
+ */
+const withReceiveActions = (trace: readonly TraceState[]): readonly TraceState[] => {
+  const states = trace.map(({ state }) => parseState(state))
+  const taken = states.map((after, at) => {
+    const before = states[at - 1] ?? after
+    const change = queueChanges(before, after).find(({ removed }) => removed.length > 0)
+    if (change === undefined || trace[at]?.action !== 'LiveNext') return undefined
+    const { from, to, removed } = change
+    const kind = (flatten(removed[0], '')['kind'] ?? '').replace(/\w/, (first) => first.toUpperCase())
+    const hasEffect =
+      hasChanged(before, after, to) || queueChanges(before, after).some((one) => one.added.length > 0)
+    return { pair: [from, to].sort().join(), action: `Receive${kind.replaceAll('"', '')}`, hasEffect }
+  })
+  const connected = new Set(taken.flatMap((one) => (one?.hasEffect === true ? [one.pair] : [])))
+  return trace.map((step, at) => {
+    const one = taken[at]
+    return one === undefined ? step : { ...step, action: connected.has(one.pair) ? one.action : 'Lose' }
+  })
+}
+
 class Behaviour {
   readonly perNode: TraceLine[][]
   readonly events: LinePosition[] = []
@@ -82,7 +110,7 @@ class Behaviour {
       (rank) =>
         rank === received?.to ||
         changes.some(({ from, added }) => from === rank && added.length > 0) ||
-        JSON.stringify(monitorFields(before, rank)) !== JSON.stringify(monitorFields(after, rank)),
+        hasChanged(before, after, rank),
     )
     const positionOf = (monitor: number): LinePosition => ({
       monitor,
@@ -91,7 +119,7 @@ class Behaviour {
     for (const change of changes) this.move(change, change === received, positionOf)
     const others = stateChanges(old, state).filter(([path]) => !OF_A_MONITOR.test(path))
     for (const rank of concerned.length > 0 ? concerned : [taken?.to ?? 0]) {
-      const message = rank === received?.to ? flatten(received.removed[0], '') : {}
+      const message = rank === taken?.to ? flatten(taken.removed[0], '') : {}
       this.events.push(positionOf(rank))
       this.perNode[rank]?.push({
         node: String(rank),
@@ -123,14 +151,20 @@ class Behaviour {
   }
 }
 
-/** Returns undefined if the initial state already breaks the property. */
+/** Returns undefined for other specifications, and if the initial state already breaks the property. */
 export const counterexamplePage = (
   title: string,
-  machine: Machine,
+  module: string,
   { property, trace }: Violation,
 ): Page | undefined => {
+  const machine = module.startsWith('MCMonElection')
+    ? 'election'
+    : module.startsWith('MCMonPaxos')
+      ? 'paxos'
+      : undefined
+  if (machine === undefined) return undefined
   // The last item of a liveness violation only describes the loop.
-  const [initial, ...steps] = trace.filter(({ state }) => state !== '')
+  const [initial, ...steps] = withReceiveActions(trace.filter(({ state }) => state !== ''))
   if (initial === undefined) return undefined
   const behaviour = new Behaviour(machine, byRank(parseState(initial.state).get('mon')).length)
   for (const [at, step] of steps.entries()) behaviour.add(at + 1, steps[at - 1] ?? initial, step)
@@ -141,6 +175,13 @@ export const counterexamplePage = (
   const text = loop ?? `TLC has reached a state that breaks it in ${steps.length} steps`
   const rejected = [{ node: String(last.monitor), line: last.at, reason: text, successors: [] }]
   const read = (file: string): string => readFileSync(join(SPEC, file), 'utf8')
+  const definitions = moduleTexts(module).flatMap(([file, source]) => parseDefinitions(file, source))
+  const counterexample = {
+    property,
+    definition: definitions.find(({ name }) => name === property)?.text ?? '',
+    steps: events.map(({ monitor, at }) => perNode[monitor]?.[at]?.n ?? 0),
+    firstModes: perNode.map((_, rank) => monitorFields(parseState(initial.state), rank)['mode'] ?? ''),
+  }
   return buildPage({
     title,
     monitors: [...perNode.keys()].map(String),
@@ -153,7 +194,7 @@ export const counterexamplePage = (
     transitions: { election: new Set(), paxos: new Set() },
     spec: { modules: new Map(MODULES.map((name) => [name, read(`${name}.tla`)])), names: read('names.md') },
     originOf: ({ n }) => `step ${n} of the counterexample`,
-    counterexample: { property, events, messages },
+    counterexample: { ...counterexample, events, messages },
   })
 }
 
@@ -162,12 +203,7 @@ export const writeCounterexamplePage = (
   { name, module }: Pick<Model, 'name' | 'module'>,
   violation: Violation,
 ): readonly string[] => {
-  const machine = module.startsWith('MCMonElection')
-    ? 'election'
-    : module.startsWith('MCMonPaxos')
-      ? 'paxos'
-      : undefined
-  const page = machine && counterexamplePage(name, machine, violation)
+  const page = counterexamplePage(name, module, violation)
   if (page === undefined) return []
   if (!existsSync(TEMPLATE)) return ['After `make build`, this command also writes these steps as a page.']
   const file = join(ROOT, '.cache/counterexample', `${name.replace('/', '-')}.html`)

@@ -90,7 +90,7 @@ const whyImpossible = (world: ElectionWorld, line: TraceLine, node: number): str
     return `it reads epoch ${jsonText(line.args['persistedEpoch'])}, its store holds ${world.disk[node] ?? 0}`
   if (line.action !== 'Restart' && mode === 'down') return 'the process is not running'
   if (line.action === 'EpochPersisted' && (head?.kind !== 'write' || head.epoch !== line.args['epoch']))
-    return 'no such write is under way'
+    return `no write of epoch ${jsonText(line.args['epoch'])} is under way${head?.kind === 'write' ? `, but one of ${head.epoch}` : ''}`
   if (line.action === 'ElectionTimeout' && mode !== 'candidate' && mode !== 'deferring')
     return `no timer runs in mode ${mode}`
   return null

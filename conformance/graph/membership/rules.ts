@@ -98,7 +98,7 @@ const withMonmap = (state: Membership, { monmap }: TraceLine): E.Either<string, 
   if (known !== undefined)
     return known === ranks.join()
       ? E.right(state)
-      : E.left(`monmap ${epoch} was seen with the ranks ${known}`)
+      : E.left(`monmap ${epoch} was seen with the ranks ${known}, not ${ranks.join()}`)
   for (const neighbour of [epoch - 1, epoch + 1]) {
     const other = state.monmaps.get(neighbour) ?? ranks
     const changed = [...ranks, ...other].filter((name) => ranks.includes(name) !== other.includes(name))

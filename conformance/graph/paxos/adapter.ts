@@ -211,7 +211,7 @@ const whyImpossible = (world: TracedPaxos, line: TraceLine, node: number): strin
   const { state, elected } = itemAt(world.nodes, node)
   if (line.action in TIMER_OF) return `no such timer runs in ${state.mode}`
   if (isTermStart(line))
-    return `the term does not match the result of the monitor's last election: ${JSON.stringify(elected)}`
+    return `the term ${JSON.stringify(line.args)} does not match the result of the monitor's last election: ${JSON.stringify(elected)}`
   const from = Number(line.args['from'])
   const queue = world.net[senderOf(world, line, node)]?.[node] ?? []
   const [next] = queue.filter(({ message }) => message.epoch === state.term.epoch)
@@ -279,7 +279,10 @@ export const paxosAdapter = (
     if (lacksEvidence(world.membership, line))
       return { _tag: 'OutOfModel', reason: 'the line lacks the field store or monmap' }
     if (acceptsWithoutSync(line))
-      return { _tag: 'Rejects', reason: 'it sends ACCEPT, but has not asked for an fsync before' }
+      return {
+        _tag: 'Rejects',
+        reason: 'it sends ACCEPT, but has not asked for an fsync before (durable is false, not true)',
+      }
     if (line.machine === 'election' && line.action === 'Restart')
       return anyOf(
         worldsAfterRestart(world, node, line.store?.isEmpty === true).map((restarted) =>

@@ -21,7 +21,10 @@ const OPENING_LINES = 60
 const NAMING = /^(node|machine|action|op|out\.\w+\.kind)$/
 
 /** For each field in a JSON value: its path, and the value with that field changed. Items of lists are named by their `kind`. */
-function* corruptionsOf(value: unknown, path: readonly string[]): Generator<readonly [string, unknown]> {
+export function* corruptionsOf(
+  value: unknown,
+  path: readonly string[],
+): Generator<readonly [string, unknown]> {
   const name = path.join('.')
   if (Array.isArray(value)) {
     const list = items(value)

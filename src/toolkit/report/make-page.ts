@@ -8,6 +8,7 @@ import type {
   Action,
   TransitionCoverage,
   CheckResult,
+  Counterexample,
   EventColumns,
   Machine,
   MessageColumns,
@@ -29,8 +30,7 @@ interface Recording {
   /** The file and the line number of each line. */
   readonly originOf?: ((line: TraceLine) => string | undefined) | undefined
   /** For a counterexample of TLC, whose order of events and messages are known. */
-  readonly counterexample?: {
-    readonly property: string
+  readonly counterexample?: Counterexample & {
     readonly events: readonly LinePosition[]
     readonly messages: readonly Message[]
   }
@@ -216,7 +216,12 @@ export const buildPage = (recording: Recording): Page => {
     originOf,
     data: {
       title,
-      brokenProperty: counterexample?.property,
+      counterexample: counterexample && {
+        property: counterexample.property,
+        definition: counterexample.definition,
+        steps: counterexample.steps,
+        firstModes: counterexample.firstModes,
+      },
       monitors,
       actions: actions.items.map((text): Action => {
         const [first, name = ''] = text.split(' ')

@@ -90,10 +90,20 @@ export interface MessageColumns {
   readonly to: readonly number[]
 }
 
+export interface Counterexample {
+  /** The property that it breaks, and its text in TLA+. */
+  readonly property: string
+  readonly definition: string
+  /** For each event, the number of its step in TLC's output. A step has an event for each monitor that it concerns. */
+  readonly steps: readonly number[]
+  /** The mode of each monitor in the initial state. */
+  readonly firstModes: readonly string[]
+}
+
 export interface PageData {
   readonly title: string
-  /** Set if the events are a counterexample of TLC: the property that it breaks. */
-  readonly brokenProperty?: string | undefined
+  /** Set if the events are a counterexample of TLC. */
+  readonly counterexample?: Counterexample | undefined
   readonly monitors: readonly string[]
   readonly actions: readonly Action[]
   readonly modes: readonly string[]

@@ -4,6 +4,7 @@
  */
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
+import { releaseName } from '#ceph/codec/type/release.ts'
 import { nightlyIf } from '#tools/harness/nightly.ts'
 import { type CephRelease, cephReleases, NEWER_SUITES, runProgram } from '#tools/harness/real/ceph-release.ts'
 import { until } from '#tools/harness/real/daemons.ts'
@@ -36,7 +37,7 @@ const mixedQuorum = (title: string, release: CephRelease, port: number, place: n
     let cluster: QuorumCluster
 
     before(async () => {
-      const settings = [`monclave release = ${major < 20 ? 'reef' : 'tentacle'}`, ...TIMERS]
+      const settings = [`monclave release = ${releaseName(major)}`, ...TIMERS]
       cluster = makeQuorum(port, monitors, settings, [], 'v2', monmapMaker(release))
       for (const name of cluster.names) cluster.start(name)
       await waitForQuorum(cluster)

@@ -22,7 +22,10 @@ const check = async (change: (lines: Lines) => Lines): Promise<readonly [number,
     writeFileSync(join(directory, file), renumbered.map((line) => `${JSON.stringify(line)}\n`).join(''))
   }
   const said: string[] = []
-  const code = await checkTraces(directory, (text) => said.push(text), { tlc: false })
+  const code = await checkTraces(directory, (text) => said.push(text), {
+    tlc: false,
+    out: join(directory, 'page.html'),
+  })
   return [E.isRight(code) ? code.right : assert.fail(code.left), said.join('\n')]
 }
 
@@ -62,7 +65,7 @@ describe('check-traces', () => {
         store === undefined || isVote({ ...line, store }) ? line : { ...line, store },
       ),
       EXIT.notChecked,
-      /lacks the field store or monmap\nNOT CHECKED/,
+      /lacks the field store or monmap\n.*\nNOT CHECKED/,
     ],
     [
       'rejects a monmap epoch that goes back',

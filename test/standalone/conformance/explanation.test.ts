@@ -33,10 +33,32 @@ describe('a counterexample', () => {
   ]
 
   it('has a page with its monitors, its messages and the step that breaks the property', () => {
-    const data = counterexamplePage('model', 'election', { property: 'OneLeader', trace })?.data
+    const data = counterexamplePage('model', 'MCMonElection', { property: 'OneQuorumInTheEnd', trace })?.data
     assert.deepEqual(data?.events.monitor, [0, 1])
     assert.deepEqual(data.messages, { sent: [0], received: [1], from: [0], to: [1] })
-    assert.deepEqual([data.brokenProperty, data.checks[0]?.rejected[0]?.event], ['OneLeader', 1])
+    assert.equal(data.checks[0]?.rejected[0]?.event, 1)
+    assert.deepEqual(
+      [data.counterexample?.steps, data.counterexample?.firstModes],
+      [
+        [1, 2],
+        ['candidate', 'probing'],
+      ],
+    )
+    assert.match(data.counterexample?.definition ?? '', /^OneQuorumInTheEnd ==\n {2}<>\[\]/m)
+  })
+
+  it('of liveness shows whether a message was received or lost, although TLC gives both steps one name', () => {
+    for (const [mode, action, received] of [
+      ['deferring', 'ReceivePropose', 1],
+      ['probing', 'Lose', -1],
+    ] as const) {
+      const live = trace.with(2, { action: 'LiveNext', state: state(mode, '') })
+      const data = counterexamplePage('model', 'MCMonElection', {
+        property: 'OneQuorumInTheEnd',
+        trace: live,
+      })?.data
+      assert.deepEqual([data?.actions[1]?.name, data?.messages.received], [action, [received]])
+    }
   })
 
   it('names a field that the type of its record lacks, and one that the record lacks', () => {

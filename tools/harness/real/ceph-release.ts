@@ -16,7 +16,8 @@ export interface CephRelease {
   readonly programs: CephPrograms
 }
 
-export const NEWER_SUITES = ['trixie', 'forky']
+/** Names of root directories, oldest release first. With CEPH_SUITES=trixie,umbrella the tests take .cache/ceph-root/umbrella as the newest. */
+export const NEWER_SUITES = (process.env['CEPH_SUITES'] ?? 'trixie,forky').split(',')
 
 const TIMEOUT_MS = 60_000
 const ROOTS = resolve(import.meta.dirname, '../../../.cache/ceph-root')

@@ -195,7 +195,7 @@ export class Chart {
         id: `event-${event}`,
         class: `row ${machine}${isRejected ? ' rejected' : ''}`,
         role: 'option',
-        'data-number': formatCount(event + 1),
+        'data-number': formatCount(trace.numberOf(event)),
         'aria-selected': 'false',
         'aria-posinset': String(row + 1),
         'aria-setsize': String(rows.count),

@@ -32,7 +32,7 @@ export class Details {
   constructor(trace: Trace) {
     this.trace = trace
     this.spec = new SpecView(trace.data.definitions)
-    const { brokenProperty } = trace.data
+    const brokenProperty = trace.data.counterexample?.property
     const broken = brokenProperty === undefined ? undefined : `This step breaks ${brokenProperty}`
     this.rejected = new Map(
       trace.data.checks.flatMap(({ verdict, rejected }) =>
@@ -77,7 +77,7 @@ export class Details {
       el(
         'p',
         { class: 'quiet' },
-        eventLink(event, `Event ${formatCount(event + 1)}`),
+        eventLink(event, `Event ${formatCount(trace.numberOf(event))}`),
         ` ${MACHINE_LABELS[machine]}, ${line.origin ?? `step ${formatCount(lineIndex + 1)} of its monitor`}`,
         ceph === '' ? '.' : `. In Ceph: ${ceph}.`,
       ),
@@ -112,7 +112,7 @@ export class Details {
     const renderPeer = ({ monitor, event: other }: Peer, missing: string): Node | string =>
       other < 0
         ? `${trace.nameOf(monitor)} (${missing})`
-        : eventLink(other, `${trace.nameOf(monitor)} #${formatCount(other + 1)}`)
+        : eventLink(other, `${trace.nameOf(monitor)} #${formatCount(trace.numberOf(other))}`)
     const sender = trace.senderOf(event)
     const receivers = trace.receiversOf(event)
     if (sender === undefined && receivers.length === 0) return []

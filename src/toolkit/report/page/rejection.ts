@@ -38,7 +38,7 @@ export const rejectionView = (
     'section',
     { class: 'rejection' },
     el('h3', {}, title),
-    el('ul', {}, ...reason.split('; ').map((one) => el('li', {}, one))),
+    el('ul', {}, ...reason.split(/; |\n/).map((one) => el('li', {}, one))),
     // Not every check lists them.
     successors.length === 0
       ? ''

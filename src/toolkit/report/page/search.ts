@@ -1,4 +1,4 @@
-/** Searches the events for a version, such as `12` or `v12`, or for a part of an action's name or of its note. */
+/** Searches the events for a version, such as `12` or `v12`, a number such as `#12`, or for a part of an action's name or of its note. */
 import { el } from './dom.ts'
 import type { Trace } from './trace.ts'
 
@@ -6,6 +6,7 @@ import type { Trace } from './trace.ts'
 const findNext = (trace: Trace, query: string, from: number): number | undefined => {
   const version = /^v?(\d+)$/.exec(query)?.[1]
   const matches = (event: number): boolean => {
+    if (query.startsWith('#')) return query === `#${trace.numberOf(event)}`
     const note = trace.noteOf(event)
     return version === undefined
       ? `${trace.actionOf(event).name} ${note}`.toLowerCase().includes(query)
@@ -24,7 +25,7 @@ export const searchView = (
   chosen: () => number,
   choose: (event: number) => void,
 ): HTMLElement => {
-  const label = 'Find a version or action'
+  const label = 'Find a version, action or #'
   const input = el('input', { type: 'search', placeholder: label, 'aria-label': label })
   input.addEventListener('input', () => input.setCustomValidity(''))
   input.addEventListener('keydown', ({ key }) => {

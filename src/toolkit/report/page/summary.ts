@@ -31,7 +31,8 @@ export const firstRejected = (checks: readonly CheckResult[]): number | undefine
   checks.find(({ rejected }) => rejected.length > 0)?.rejected[0]?.event
 
 export const verdictView = (trace: Trace): HTMLElement => {
-  const { checks, conclusion, brokenProperty } = trace.data
+  const { checks, conclusion, counterexample } = trace.data
+  const brokenProperty = counterexample?.property
   const isIncomplete = conclusion?.verdict === 'notChecked' && worstVerdictOf(trace.data) !== 'violates'
   const verdict = isIncomplete ? 'outOfModel' : worstVerdictOf(trace.data)
   const isAccepted = verdict === 'conforms' && conclusion?.by === 'tlc'
@@ -60,6 +61,7 @@ export const verdictView = (trace: Trace): HTMLElement => {
         : `${[...(conclusion ? [conclusion.text] : []), ...checkSummaries].join('. ')}.`,
     ),
     rejected === undefined ? '' : eventLink(rejected, 'Show where'),
+    counterexample === undefined ? '' : el('pre', {}, counterexample.definition),
   )
 }
 

@@ -77,7 +77,14 @@ export class Trace {
   modeAt(monitor: number, event: number): string {
     const monitorEvents = this.eventsByMonitor[monitor] ?? new Int32Array()
     const last = lastUpTo(monitorEvents, event)
-    return last < 0 ? 'down' : (this.data.modes[this.data.events.mode[monitorEvents[last] ?? 0] ?? 0] ?? '')
+    return last < 0
+      ? (this.data.counterexample?.firstModes[monitor] ?? 'down')
+      : (this.data.modes[this.data.events.mode[monitorEvents[last] ?? 0] ?? 0] ?? '')
+  }
+
+  /** The number that the page shows. */
+  numberOf(event: number): number {
+    return this.data.counterexample?.steps[event] ?? event + 1
   }
 
   /** The sender of the message that this event received; undefined when it received none. */

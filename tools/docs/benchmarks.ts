@@ -52,28 +52,12 @@ export const BENCHMARKS: readonly Benchmark[] = [
       'its default timeouts; its clients use gRPC from Node.js, do not authenticate, and retry after 0.1 s, and its failed member does not return.',
   },
   {
-    name: 'busy',
-    title: 'Pauses of commands on a busy machine',
-    command: bench('busy --runs 5'),
-    about:
-      'The trials are those of the table above, beside four busy loops. Each loop has the priority of the monitors, and a session of its ' +
-      'own, as a daemon has. A process that has just started needs the most CPU time, so the load slows restarts more than failovers.',
-  },
-  {
     name: 'lease-commands',
     title: 'Pauses of commands with a short silence',
     command: bench("'lease: commands' --trials 5"),
     about:
       'These are the faults of [the first table](#pauses-of-commands), with both programs tuned for a fast failover. A shorter silence ' +
       'notices a hang sooner, but shorter stalls then cause a failover too.',
-  },
-  {
-    name: 'lease-busy',
-    title: 'Pauses of commands with a short silence on a busy machine',
-    command: bench("'lease: busy' --trials 5"),
-    about:
-      'The trials are those of the table above, beside four busy loops. The six monitors of [the hour under load](#an-hour-under-load) ' +
-      'ran at the same time, so the machine was busier than for the defaults.',
   },
   {
     name: 'pause',
@@ -100,7 +84,7 @@ export const BENCHMARKS: readonly Benchmark[] = [
     command: bench("'lease: cost' --trials 5 --jobs 4"),
     about:
       'No monitor fails here, so every election is needless. The method is that of [lasting faults](#lasting-faults), but only the ' +
-      'four cases of a row run at the same time, beside [the hour under load](#an-hour-under-load). In the first row they overload ' +
+      'four cases of a row run at the same time, beside six other monitors. In the first row they overload ' +
       'the two cores, and the waits are queues of writes, which vary much between runs. ' +
       'A short lease can also help: it leaves out a peon with a very slow disk, for which the others wait. libfaketime shifts the ' +
       'clock. Whether reads are stale is not measured.',
@@ -110,7 +94,7 @@ export const BENCHMARKS: readonly Benchmark[] = [
     title: 'A quorum',
     command: bench('quorum --runs 5'),
     about:
-      'Each figure is the median of five turns, each with a new quorum. Clients use librados. A write is a `config-key set`, ' +
+      'Each figure is the median of five runs, each with a new quorum. Clients use librados. A write is a `config-key set`, ' +
       'acknowledged when a quorum has it on disk. Three monitors share one machine and its disk. The default ceph-mon creates pools ' +
       'slowly because of its `paxos_propose_interval` of one second. For the memory, a new quorum gets its writes from 100 clients, as ' +
       "fast as it accepts them. Private memory is `RssAnon`. Resident memory also counts the program's files, which the monitors of " +
@@ -126,19 +110,11 @@ export const BENCHMARKS: readonly Benchmark[] = [
       'figure is the median of five runs.',
   },
   {
-    name: 'counts',
-    title: 'Operations per command',
-    command: bench('counts'),
-    about:
-      'The first seven counts come from a simulated quorum, and do not depend on the machine. System calls are counted with strace, as ' +
-      'the median of five times 200 commands. "Epoch" is a command that creates an osdmap epoch.',
-  },
-  {
     name: 'daily',
     title: 'The daily work of a large cluster',
     command: bench('daily --runs 5'),
     about:
-      'These are the dearest operations of one monitor, in the CPU time of all its threads but those of RocksDB. Both programs get ' +
+      'These are the most expensive operations of one monitor, in the CPU time of all its threads but those of RocksDB. Both programs get ' +
       'copies of one generated store, with 41,000 PGs, 8,000 upmaps, 5,000 entities, 20,000 config keys and 10,000 blocklist ' +
       'entries. Each operation runs once in each of five new processes, so Monclave also pays for compiling its code. In parentheses ' +
       'is the further time of the threads in which ceph-mon maps all PGs and checks all upmaps after an epoch. The last column ' +
@@ -163,32 +139,12 @@ export const BENCHMARKS: readonly Benchmark[] = [
     about:
       'A client of a healthy monitor writes, with pauses of 0.5 s, and is _blocked_ in writes of over a second. The share is counted ' +
       'after the time for a first failover. A fault repeats after its _gap_. In an _outage_, a monitor reaches only clients; in the ' +
-      'rows _link_, it loses one peon. _Loss_ is the share of its incoming packets. The control is [a model of ' +
-      'ceph-mon](#the-control-and-ceph-mon). A cell is worse if the share is over 10 points higher, or the longest wait over 2 s ' +
+      "rows _link_, it loses one peon. _Loss_ is the share of its incoming packets. The model of ceph-mon is Monclave with Ceph's leases and timers, without heartbeats and the pre-vote, and it " +
+      'stands still during each fsync. ' +
+      'A cell is worse if the share is over 10 points higher, or the longest wait over 2 s ' +
       'longer, with two of three seeds. [These cells have known causes](../guarantees.md#where-ceph-does-better).',
     plot: 'sweep.svg',
     isPlotOnly: true,
-  },
-  {
-    name: 'model',
-    title: 'The control and ceph-mon',
-    command: bench("'lasting: model' --jobs 8"),
-    about:
-      "The control is Monclave with Ceph's leases and timers, and without heartbeats and the pre-vote. Like ceph-mon, it stands still " +
-      'during each fsync, and keeps a silent socket while TCP backs off. Each cell is one run. Where the two differ most, chance decides whether ' +
-      'the faulty monitor stays a member: with a loss of 70 %, four seeds of the control gave 24 to 87 %.',
-  },
-  {
-    name: 'soak',
-    title: 'An hour under load',
-    command: bench('soak --minutes 60'),
-    about:
-      'Both quorums run at the same time. Each gets 5 writes per second, to keys, options, the log, health mutes and the maps; a tenth ' +
-      'are values of 60 kB. There is a short session every 2 s and an election every 2 minutes, and tickets last 1 to 2 minutes. No ' +
-      "OSD or manager runs. Figures for a period are means. Ceph's monitors may fill caches up to `mon_memory_target`. " +
-      'Other benchmarks shared the machine with both quorums.',
-    // .cache/bench/soak.svg, converted with rsvg-convert.
-    plot: 'soak.png',
   },
   {
     name: 'disaster-in-use',
@@ -196,27 +152,19 @@ export const BENCHMARKS: readonly Benchmark[] = [
     command: bench('disaster --runs 5'),
     about:
       'Simulated OSDs, clients and a manager, which talk to monitors as real ones do, share the machine with the three monitors. ' +
-      'The cluster has pools and upmaps, except in the last row. Each figure is the median of five turns, each with a new cluster; ' +
+      'The cluster has pools and upmaps, except in the last row. Each figure is the median of five runs, each with a new cluster; ' +
       'the first table has the range in parentheses.',
     separate: /until all/,
     shown: /memory|CPU time of|bytes sent/,
-  },
-  {
-    name: 'disaster-8000',
-    title: 'Disasters of 8,000 OSDs',
-    command: bench('disaster --osds 8000 --only ours --pools 0'),
-    about:
-      'The two cores are the bottleneck here, for the monitors and the simulated daemons together. The cluster has no pools. ' +
-      'Each OSD sends a beacon every 32 s. Times differ by up to a factor of two between runs. When every OSD is reported as ' +
-      'failed, the simulated OSDs fall so far behind in reading maps that the kernel runs short of memory for TCP, and ' +
-      'their sessions may be [closed](protocol.md#limits). ' +
-      'The longest step is listed with the event or message that it handled.',
-    shown: /until all|longest step|elections|memory|share/,
   },
 ]
 
 /** The benchmarks without a table on the page. */
 export const OTHERS: readonly (readonly [name: string, subject: string])[] = [
+  ['busy', 'the pauses of commands, beside four busy loops'],
+  ['counts', 'frames, events, store reads and system calls per command'],
+  ["'lasting: model'", 'the model of ceph-mon, beside the real one'],
+  ['soak', 'an hour under load'],
   ['cluster', "the start of a cluster with Ceph's daemons"],
   ['costs', 'bytes written to disk, a vault’s first copy, a restore, CPU time beside daemons'],
   ['fixture', 'the start, the reset and the stop of a cluster for a test'],

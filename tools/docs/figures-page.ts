@@ -65,9 +65,6 @@ export const timelineChart = (): string =>
 
 export const heatMap = (): string => sweepChart(expectDefined(figuresOf('sweep').tables[0], 'the cells'))
 
-/** The plot shows these. */
-const EARLIER_PERIODS = /minutes \d+ to (?:15|30|45)$/
-
 const section = ({
   name,
   title,
@@ -85,9 +82,7 @@ const section = ({
     figures.tables.filter(([head]) => heading.test(head?.[0] ?? ''))
   const tables =
     shown === undefined
-      ? figures.tables
-          .filter((rows) => !isTimeline(rows))
-          .map((rows) => rows.filter(([label = '']) => !EARLIER_PERIODS.test(label)))
+      ? figures.tables.filter((rows) => !isTimeline(rows))
       : [...(separate === undefined ? [] : matching(separate)), joined(matching(shown))]
   const body = isPlotOnly ? '' : tables.map(markdownOf).join('\n\n')
   return `## ${title}\n\n${wrapped(about)}${picture}\n\n\`${command}\`. ${measured(figures)}\n\n${body}${appendix === undefined ? '' : `\n\n${appendix}`}`
@@ -96,8 +91,8 @@ const section = ({
 export const figuresPage = (): string => `# Benchmarks
 
 ${wrapped(
-  'Each table was measured in several turns, whose medians it shows, at one commit, on one machine, and with one release of Ceph. Compare figures only within a table. ' +
-    'Unless a section says otherwise, the programs take turns, have the same clients and options, and nothing else runs.',
+  'Each table shows the medians of several runs at one commit, on one machine, and with one release of Ceph. Compare figures only within a table. ' +
+    'Unless a section says otherwise, the programs alternate, have the same clients and options, and nothing else runs.',
 )}
 
 ${wrapped(
@@ -109,14 +104,6 @@ ${wrapped(
 )}
 
 ${BENCHMARKS.map(section).join('\n\n')}
-
-## A cluster for a test
-
-${wrapped(
-  'Starting and stopping `monclave run --release tentacle --rgw-tls --rgw-bucket data --managers 0` takes 5.2 s of CPU time. When the ' +
-    'cluster is ready, its processes have 390 MB of memory, as the sum of their proportional set sizes. These are medians of three ' +
-    'runs on two cores of an AMD EPYC, from `time` and `/proc/PID/smaps_rollup`, recorded on 2027-01-04 in commit 32fb2797.',
-)}
 
 ## Traces
 

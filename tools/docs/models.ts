@@ -1,4 +1,4 @@
-/** Tables of the specifications' models for docs/reference/models.md, from the manifest. */
+/** Tables of the specifications' models for spec/models.md, from the manifest. */
 import manifest from '#spec/manifest.json' with { type: 'json' }
 import { code, table } from './markdown.ts'
 

@@ -15,7 +15,7 @@ const SHADES = [
   { upTo: -40, colour: '#6baed6', text: '40 points or more below' },
   { upTo: -MARGIN.blocked - 1, colour: '#c6dbef', text: `over ${MARGIN.blocked} below` },
   { upTo: MARGIN.blocked, colour: '#f0f0f0', text: `within ${MARGIN.blocked}` },
-  { upTo: Infinity, colour: '#fdae6b', text: `over ${MARGIN.blocked} above the control` },
+  { upTo: Infinity, colour: '#fdae6b', text: `over ${MARGIN.blocked} above the model` },
 ]
 const WORSE = 'stroke="#b2182b" stroke-width="2"'
 const [LEFT, COLUMN, LINE, TOP, GAP] = [130, 68, 19, 72, 8]
@@ -53,7 +53,7 @@ const LEGEND = [
   label(
     10,
     18,
-    'Percent of the time that a client is blocked: Monclave/control. 5: five monitors, S: stretch mode, L: leader, P: peon.',
+    'Percent of the time that a client is blocked: Monclave/model of ceph-mon. 5: five monitors, S: stretch mode, L: leader, P: peon.',
   ),
   ...SHADES.flatMap(({ colour, text }, at) => [
     box(10 + 185 * at, 42, 18, colour),

@@ -23,7 +23,7 @@ const PARTS: Readonly<Record<string, Readonly<Record<string, () => string>>>> = 
   'docs/reference/protocol.md': { grammars, frames, messages, limits, memory },
   'docs/reference/metrics.md': { metrics: metricsTable },
   'docs/reference/features.md': { works: worksTable },
-  'docs/reference/models.md': { counts: models, models: modelList },
+  'spec/models.md': { counts: models, models: modelList },
 }
 
 const withFreshParts = (path: string, parts: Readonly<Record<string, () => string>>): string =>

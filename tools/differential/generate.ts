@@ -1,5 +1,7 @@
 /** Seeded steps from the command table of a release. Each is chosen with the cluster's state after the one before. */
 import { COMMAND_FLAG } from '#ceph/codec/type/mon-command.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { BACKPORTED_COMMANDS } from './mask.ts'
 import { monCommands } from '#monitor/client/command/registry.ts'
 import { parseSignature, type Signature } from '#service/command/command-signature.ts'
 import { Random } from '../harness/random.ts'
@@ -50,6 +52,7 @@ export const commandsOf = (release: number): readonly Entry[] =>
     .filter(({ flags }) => (flags & (COMMAND_FLAG.noforward | COMMAND_FLAG.obsolete)) === 0n)
     .map(({ signature, perms }) => ({ ...parseSignature(signature), isWrite: perms.includes('w') }))
     .filter(({ prefix }) => !LEFT_OUT.some((pattern) => pattern.test(prefix)))
+    .filter(({ prefix }) => release !== RELEASE.reef || !BACKPORTED_COMMANDS.includes(prefix))
 
 const diceOf = (seed: number): Dice => {
   const random = new Random(seed)

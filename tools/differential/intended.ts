@@ -71,9 +71,14 @@ export const REWORDINGS: readonly Intended[] = [
 /** Matched with `kind: detail step` of a difference. */
 export const DIFFERENCES: readonly Intended[] = [
   {
+    file: 'ceph/map/release-rule.ts',
+    pattern:
+      /(forceDisabledModules|^mgr module disable: .*always-on|^fs rename: .*(not offline|refuse clients)|^fs rm: .*snapshot schedules|\bdf\b.*(stored|max_avail|STORED)|^node ls|NONEXISTENT_MON_CRUSH_LOC).*, release 18/,
+  },
+  {
     file: 'service/mdsmap/remove-daemon.ts',
     pattern:
-      /: fs dump \S*mdsmap.(in|failed|stopped|info\S*state): .*, with a starting rank.*, release 1[68]/,
+      /: fs dump \S*mdsmap.(in|failed|stopped|info\S*state): .*, with a starting rank.*, release 1[678]/,
   },
   {
     file: 'service/osdmap/pg/creating-pgs/update.ts',
@@ -145,7 +150,7 @@ export const DIFFERENCES: readonly Intended[] = [
   {
     file: 'monitor/operator/tell/option-change.ts',
     pattern:
-      /^\w+ (config (un)?set|injectargs): (text|\S+ output): .*, Ceph .* = (''|&apos;&apos;) .*, release (18|20)/,
+      /^\w+ (config (un)?set|injectargs): (text|\S+ output): .*, Ceph .* = (''|&apos;&apos;) .*, release (1[789]|2\d)/,
   },
   {
     file: 'service/osdmap/stretch/transition.ts',
@@ -227,7 +232,7 @@ export const DIFFERENCES: readonly Intended[] = [
   { file: 'service/auth/fs-caps.ts', pattern: /^(after )?fs authorize\b.*\.caps\.mds: .* uid=1/ },
   {
     file: 'service/config/command/get.ts',
-    pattern: /^config get( \S+\.(section|mask|can_update)|: \S+ output: (?!.*"key":)).*, release 20/,
+    pattern: /^config get( \S+\.(section|mask|can_update)|: \S+ output: (?!.*"key":)).*, release 2\d/,
   },
   {
     file: 'service/osdmap/osd/command/osd-rm.ts',

@@ -28,6 +28,8 @@ export const VOLATILE_TEXT = new RegExp(
   anyOf(
     // Times. Those in the subscribers' maps are compared by step.
     /\d{4}-\d\d-\d\dT[\d:.]+(\+0000|Z)?/,
+    // Ours reports an earlier point release of 19, and each build has its own type.
+    /(?<=ceph version 19\.2\.)\d+ \(\w+\)|(?<=\(stable - )\w+/,
     // Keys are random.
     /A[Qg][\w+/]{36,}=*/,
     // Both clusters run on one machine, so their monitors have different ports and directories. Daemons' ports have four digits.
@@ -41,3 +43,12 @@ export const VOLATILE_TEXT = new RegExp(
 /** What 18.2.8 has added to the dumps of every cluster, as JSON or XML, while it has its default value. Tests have the programs of 18.2.7. */
 export const BACKPORTED_FIELD =
   /"(is_stretch_pool|force_disabled_modules)": ?(false|\[\]|\{\}),\s*|<(is_stretch_pool|force_disabled_modules)>(false)?<\/\3>\s*/g
+
+/** The commands that 18.2.8 has added. */
+export const BACKPORTED_COMMANDS = [
+  'auth rotate',
+  'dump_historic_ops_by_duration',
+  'dump_ops_in_flight',
+  'mgr module force disable',
+  'mon disable_stretch_mode',
+]

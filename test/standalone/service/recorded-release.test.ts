@@ -12,6 +12,7 @@ import { monCommands } from '#monitor/client/command/registry.ts'
 import { commandDescriptions } from '#service/command/command-descriptions.ts'
 import { mgrCommands } from '#service/mgr/command-table.ts'
 import { decodeCreatingPgs, encodeCreatingPgs } from '#service/osdmap/pg/creating-pgs/creating-pgs.ts'
+import { BACKPORTED_COMMANDS } from '#tools/differential/mask.ts'
 import { decoded } from '#tools/harness/decoded.ts'
 import { digestOf, outcomesOf, readTranscript } from '#tools/harness/service/transcript.ts'
 
@@ -24,13 +25,7 @@ interface Recording {
 
 /** The commands that a later point release has added or changed. */
 const ADDED_AFTER: Readonly<Record<string, readonly string[]>> = {
-  '18.2.7': [
-    'auth rotate',
-    'dump_historic_ops_by_duration',
-    'dump_ops_in_flight',
-    'mgr module force disable',
-    'mon disable_stretch_mode',
-  ],
+  '18.2.7': BACKPORTED_COMMANDS,
   '20.2.4': ['osd rm-pg-upmap-primary-all'],
 }
 
@@ -50,10 +45,15 @@ const CODECS = {
   creatingPgs: again(decodeCreatingPgs, (pgs) => toBytes((w) => encodeCreatingPgs(w, pgs))),
 }
 
+/** Without the help, and with the choices of each parameter sorted. */
 const lines = (rows: readonly object[]): readonly string[] =>
-  rows.map((row) => JSON.stringify({ ...row, help: undefined })).sort()
+  rows.map((row) =>
+    JSON.stringify({ ...row, help: undefined }, (key, value: unknown) =>
+      key === 'strings' ? String(value).split('|').sort() : value,
+    ),
+  )
 
-for (const release of [18, 20]) {
+for (const release of [18, 19, 20, 21]) {
   const recorded = JSON.parse(readFileSync(`test/fixture/release/${release}.json`, 'utf8')) as Recording
 
   describe(`a monitor of release ${release}, beside ceph-mon ${recorded.version},`, () => {

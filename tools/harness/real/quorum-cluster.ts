@@ -69,7 +69,7 @@ export const monmapMaker = ({ version, programs }: CephRelease): MonmapMaker => 
     ...['--auth-allowed-ciphers', 'aes,aes256k'],
     ...['--auth-preferred-cipher', 'aes'],
   ]
-  return { programs, args: ['--set-min-mon-release', String(major), ...(major < 20 ? [] : ciphers)] }
+  return { programs, args: ['--set-min-mon-release', String(major), ...(major < 19 ? [] : ciphers)] }
 }
 
 const PACIFIC: MonmapMaker = { programs: systemPrograms, args: ['--set-min-mon-release', '16'] }

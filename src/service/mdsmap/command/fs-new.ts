@@ -31,7 +31,7 @@ import { checkPool, withMetadataOptions, withPoolTagged } from '../pool-use.ts'
 export const FILESYSTEMS_MAX = 256
 
 const SIGNATURE =
-  'fs new name=fs_name,type=CephString,goodchars=[A-Za-z0-9-_.] name=metadata,type=CephString name=data,type=CephString name=force,type=CephBool,req=false name=allow_dangerous_metadata_overlay,type=CephBool,req=false name=fscid,type=CephInt,range=0,req=false name=recover,type=CephBool,req=false name=yes_i_really_really_mean_it,type=CephBool,req=false,since=19 name=set,type=CephString,n=N,req=false,since=19'
+  'fs new name=fs_name,type=CephString,goodchars=[A-Za-z0-9-_.] name=metadata,type=CephString name=data,type=CephString name=force,type=CephBool,req=false name=allow_dangerous_metadata_overlay,type=CephBool,req=false name=fscid,type=CephInt,range=0,req=false name=recover,type=CephBool,req=false name=yes_i_really_really_mean_it,type=CephBool,req=false,since=20 name=set,type=CephString,n=N,req=false,since=20'
 type Args = ArgsOf<typeof SIGNATURE>
 
 interface NewFilesystem {

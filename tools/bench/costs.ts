@@ -183,6 +183,11 @@ interface Cost extends Omit<Row, 'measure'> {
 const COSTS: readonly Cost[] = [
   { title: 'bytes written for 1,500 small commits, store of 30 MB', target: '20 MB', measure: diskWear },
   {
+    title: 'the same with mon_compact_on_trim = false',
+    settings: [...SETTINGS, 'mon compact on trim = false'],
+    measure: diskWear,
+  },
+  {
     title: "bytes read by a vault's first copy, 200 epochs of 2,000 OSDs",
     isOursOnly: true,
     measure: firstCopy,
@@ -201,7 +206,7 @@ const COSTS: readonly Cost[] = [
     settings: DAEMON_SETTINGS,
     measure: quietCosts,
   },
-  { title: "CPU time of `monclave ceph -s`, and of Ceph's client", target: '200 ms', measure: statusCpu },
+  { title: "CPU time of monclave ceph -s, and of Ceph's client", target: '200 ms', measure: statusCpu },
 ]
 
 const { values: options } = parseArgs({

@@ -7,7 +7,7 @@ import { crushDraft, proposeCrush } from '../crush-change.ts'
 export const crushClassCreate = serviceCommand({
   service: 'osdmap',
   signature:
-    'osd crush class create name=class,type=CephString,goodchars=[A-Za-z0-9-_],until=19 name=class,type=CephString,goodchars=[A-Za-z0-9-_.],since=20',
+    'osd crush class create name=class,type=CephString,goodchars=[A-Za-z0-9-_],until=16 name=class,type=CephString,goodchars=[A-Za-z0-9-_.],since=17,until=17 name=class,type=CephString,goodchars=[A-Za-z0-9-_],since=18,until=19 name=class,type=CephString,goodchars=[A-Za-z0-9-_.],since=20',
   help: 'create crush device class <class>',
   module: 'osd',
   perms: 'rw',

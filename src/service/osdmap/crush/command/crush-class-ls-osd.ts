@@ -6,7 +6,7 @@ import { linesOrJson } from '#service/osdmap/output.ts'
 export const crushClassLsOsd = serviceCommand({
   service: 'osdmap',
   signature:
-    'osd crush class ls-osd name=class,type=CephString,goodchars=[A-Za-z0-9-_],until=19 name=class,type=CephString,goodchars=[A-Za-z0-9-_.],since=20',
+    'osd crush class ls-osd name=class,type=CephString,goodchars=[A-Za-z0-9-_],until=16 name=class,type=CephString,goodchars=[A-Za-z0-9-_.],since=17,until=17 name=class,type=CephString,goodchars=[A-Za-z0-9-_],since=18,until=19 name=class,type=CephString,goodchars=[A-Za-z0-9-_.],since=20',
   help: 'list all osds belonging to the specific <class>',
   module: 'osd',
   perms: 'r',

@@ -18,7 +18,7 @@ import { parseOsdList, printOsds } from '../listed-osds.ts'
 export const crushSetDeviceClass = serviceCommand({
   service: 'osdmap',
   signature:
-    'osd crush set-device-class name=class,type=CephString,until=19 name=class,type=CephString,goodchars=[A-Za-z0-9-_.],since=20 name=ids,type=CephString,n=N',
+    'osd crush set-device-class name=class,type=CephString,until=16 name=class,type=CephString,goodchars=[A-Za-z0-9-_.],since=17,until=17 name=class,type=CephString,since=18,until=19 name=class,type=CephString,goodchars=[A-Za-z0-9-_.],since=20 name=ids,type=CephString,n=N',
   help: 'set the <class> of the osd(s) <id> [<id>...],or use <all|any> to set all.',
   module: 'osd',
   perms: 'rw',

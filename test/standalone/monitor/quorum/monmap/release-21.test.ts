@@ -89,3 +89,28 @@ describe('a quorum that has risen to release 21', () => {
     )
   })
 })
+
+it('stretch mode of release 21 allows a monitor in a fourth location if the tiebreaker is named, and survives its loss', () => {
+  const quorum = new SimulatedQuorum({ size: 4, seed: 21, options: { monclave_release: 'umbrella' } })
+  quorum.startAll()
+  const ask = (prefix: string, fields: object) => {
+    quorum.wait(1000)
+    quorum.until(() => quorum.isQuorum(0, 1, 2, 3))
+    return quorum.ask(0, { prefix, ...fields })
+  }
+  for (const name of ['east', 'west'])
+    ask('osd crush add-bucket', { name, type: 'datacenter', args: ['root=default'] })
+  for (const [name, site] of Object.entries({ a: 'east', b: 'west', c: 'north', d: 'south' }))
+    ask('mon set_location', { name, args: [`datacenter=${site}`] })
+  const fields = { new_crush_rule: 'replicated_rule', dividing_bucket: 'datacenter' }
+  assert.equal(ask('mon enable_stretch_mode', fields).code, -22)
+  assert.equal(ask('mon enable_stretch_mode', { ...fields, tiebreaker_mon: 'c' }).code, 0)
+  ask('fsid', {})
+  quorum.crash(3)
+  quorum.wait(60_000)
+  assert.ok(quorum.isQuorum(0, 1, 2))
+  assert.match(
+    quorum.ask(0, { prefix: 'osd dump', format: 'json' }).data,
+    /"stretch_mode_enabled":true,.*"degraded_stretch_mode":0/,
+  )
+})

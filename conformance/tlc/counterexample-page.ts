@@ -178,7 +178,9 @@ export const counterexamplePage = (
   const definitions = moduleTexts(module).flatMap(([file, source]) => parseDefinitions(file, source))
   const counterexample = {
     property,
-    definition: definitions.find(({ name }) => name === property)?.text ?? '',
+    definition: definitions
+      .flatMap(({ name, text: body }) => (property.split(' or ').includes(name) ? [body] : []))
+      .join('\n'),
     steps: events.map(({ monitor, at }) => perNode[monitor]?.[at]?.n ?? 0),
     firstModes: perNode.map((_, rank) => monitorFields(parseState(initial.state), rank)['mode'] ?? ''),
   }
@@ -200,10 +202,15 @@ export const counterexamplePage = (
 
 /** Writes the page into `.cache/counterexample`. Returns a line with its path, or none for other specifications. */
 export const writeCounterexamplePage = (
-  { name, module }: Pick<Model, 'name' | 'module'>,
+  { name, module, properties = [] }: Pick<Model, 'name' | 'module' | 'properties'>,
   violation: Violation,
 ): readonly string[] => {
-  const page = counterexamplePage(name, module, violation)
+  // TLC does not say which temporal property is broken.
+  const property =
+    violation.property === 'Temporal properties' && properties.length > 0
+      ? properties.join(' or ')
+      : violation.property
+  const page = counterexamplePage(name, module.replace(/\.tla$/, ''), { ...violation, property })
   if (page === undefined) return []
   if (!existsSync(TEMPLATE)) return ['After `make build`, this command also writes these steps as a page.']
   const file = join(ROOT, '.cache/counterexample', `${name.replace('/', '-')}.html`)

@@ -105,6 +105,12 @@ export const targetOfArguments = (
 const timeoutMsOf = ({ connectTimeoutS }: CephArguments): number | undefined =>
   connectTimeoutS === undefined ? undefined : connectTimeoutS * 1000
 
+/** Breaks a line after spaces, and after the bars between choices, so that it fits 80 columns. */
+const foldLine = (line: string): string =>
+  (line.match(/.{1,74}(?:[ |]|$)|.{74}/g) ?? [])
+    .map((part) => part.trimEnd())
+    .join(line.startsWith(' ') ? '\n    ' : '\n  ')
+
 /** Lists the commands that begin with the words of `args`. If there are words and a cluster replies, its further commands are included. */
 const usageOutput = async (args: CephArguments, env: Environment): Promise<CommandOutput> => {
   const builtIn = quorumCommands(RELEASE.pacific)
@@ -121,7 +127,7 @@ const usageOutput = async (args: CephArguments, env: Environment): Promise<Comma
     usage === '' && E.isLeft(described)
       ? `the commands of the manager's modules cannot be listed: ${described.left}`
       : ''
-  return { code: 0, out: Buffer.from(usage), err }
+  return { code: 0, out: Buffer.from(usage.replace(/^.{81,}$/gm, foldLine)), err }
 }
 
 const confArguments = (args: CephArguments): ConfArguments => {

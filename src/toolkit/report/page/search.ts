@@ -25,8 +25,8 @@ export const searchView = (
   chosen: () => number,
   choose: (event: number) => void,
 ): HTMLElement => {
-  const label = 'Find a version, action or #'
-  const input = el('input', { type: 'search', placeholder: label, 'aria-label': label })
+  const label = 'Find a version, number or action'
+  const input = el('input', { type: 'search', placeholder: 'v12, #3 or action', 'aria-label': label })
   input.addEventListener('input', () => input.setCustomValidity(''))
   input.addEventListener('keydown', ({ key }) => {
     if (key !== 'Enter') return

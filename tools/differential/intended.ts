@@ -73,7 +73,7 @@ export const DIFFERENCES: readonly Intended[] = [
   {
     file: 'ceph/map/release-rule.ts',
     pattern:
-      /(forceDisabledModules|^mgr module disable: .*always-on|^fs rename: .*(not offline|refuse clients)|^fs rm: .*snapshot schedules|\bdf\b.*(stored|max_avail|STORED)|^node ls|NONEXISTENT_MON_CRUSH_LOC).*, release 18/,
+      /(forceDisabledModules|^mgr module disable: .*always-on|^fs rm: .*snapshot schedules|\bdf\b.*(stored|max_avail|STORED)|^node ls|NONEXISTENT_MON_CRUSH_LOC).*, release 18/,
   },
   {
     file: 'service/mdsmap/remove-daemon.ts',

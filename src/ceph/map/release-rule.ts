@@ -5,6 +5,7 @@
  * Each release behaves as its newest tag: 16.2.15, 17.2.9, 18.2.8, 19.2.9, 20.2.6 and 21.2.2. `make differential` checks the entries.
  *
  * Differs (output): release 18 has the commands, fields and checks that 18.2.8 has added, also where its monitors report 18.2.7.
+ * Differs (accepts): in release 18, `fs rename` takes a file system that is online, as 18.2.7 does. 18.2.8 refuses it.
  */
 import { RELEASE } from '../codec/type/release.ts'
 
@@ -98,10 +99,10 @@ export const SINCE = {
   monLocationCheck: RELEASE.reef,
   /** Pools show `is_stretch_pool`. */
   stretchPoolField: RELEASE.reef,
-  /** `fs rename` needs a file system that is offline and refuses clients. */
-  offlineFsRename: RELEASE.reef,
 
   // Squid
+  /** `fs rename` needs a file system that is offline and refuses clients. */
+  offlineFsRename: RELEASE.squid,
   /** The default MDS compat set has the incompat features `minor log segments` and `quiesce subvolumes`. */
   newerMdsFormats: RELEASE.squid,
   /** Read balance scores have a type. */

@@ -53,7 +53,7 @@ const lines = (rows: readonly object[]): readonly string[] =>
     ),
   )
 
-for (const release of [18, 19, 20, 21]) {
+for (const release of [17, 18, 19, 20, 21]) {
   const recorded = JSON.parse(readFileSync(`test/fixture/release/${release}.json`, 'utf8')) as Recording
 
   describe(`a monitor of release ${release}, beside ceph-mon ${recorded.version},`, () => {

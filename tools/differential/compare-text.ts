@@ -66,11 +66,19 @@ export const textMismatch = (oursText: string, realText: string): string | undef
   return `ours ${around(ours)}, Ceph ${around(real)}`
 }
 
+/** Ceph 17 writes the time and the level of a line as numbers. */
+const RAW_LINE = /^\d+\.\d+ (.*? : \w+) (\d) /
+const LEVELS = ['[DBG]', '[INF]', '[SEC]', '[WRN]', '[ERR]']
+
 /** The different lines of a cluster log file, without their times, sequence numbers and the addresses of clients, which are random. */
 export const logLines = (file: string): ReadonlySet<string> =>
   new Set(
     file.split('\n').map((line) =>
       reworded(line)
+        .replace(
+          RAW_LINE,
+          (_, source: string, level: string) => `* ${source} ${LEVELS[Number(level)] ?? level} `,
+        )
         .replace(/\) \d+ : /, ') * : ')
         .replace(/(?<=from='\S+ )[^']+(?=' entity)/, '*'),
     ),

@@ -23,12 +23,12 @@ export const optionsOfRelease = (options: Options, release: number): Options => 
 }
 
 /**
- * Sets the two options that Ceph sets at startup since release 18: `host` to the host name if it is empty, and the default of
+ * Sets the two options that Ceph sets at startup since release 17: `host` to the host name if it is empty, and the default of
  * `rbd_qos_exclude_ops` to its normalized form.
- * Source: `config diff` of ceph-mon 18.2.7.
+ * Source: `config diff` of ceph-mon 17.2.9 and 18.2.7.
  */
 export const withStartupValues = (options: Options, release: number): Options => {
-  if (release < RELEASE.reef) return options
+  if (release < RELEASE.quincy) return options
   const host = options.string('host') === '' ? [['host', options.identity.host] as const] : []
   return options.withAll('override', host).options.withAll('default', [['rbd_qos_exclude_ops', '0']]).options
 }

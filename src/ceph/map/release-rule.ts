@@ -6,6 +6,7 @@
  *
  * Differs (output): release 18 has the commands, fields and checks that 18.2.8 has added, also where its monitors report 18.2.7.
  * Differs (accepts): in release 18, `fs rename` takes a file system that is online, as 18.2.7 does. 18.2.8 refuses it.
+ * Differs (output): in release 17, the cluster log file has times and levels as in other releases. Ceph 17.2.9 writes both as numbers.
  */
 import { RELEASE } from '../codec/type/release.ts'
 
@@ -53,6 +54,8 @@ export const SINCE = {
   healthEndsLine: RELEASE.quincy,
   /** `fs authorize` takes the flag `*`. */
   starFsFlag: RELEASE.quincy,
+  /** The dump of a file system names its flags. */
+  namedFsFlags: RELEASE.quincy,
 
   // Reef
   /** A pool name that begins with a dot needs confirmation. */

@@ -54,7 +54,7 @@ export const mdsMapJson = (map: MdsMap, release: number): JsonRecord => {
   return {
     epoch: map.epoch,
     flags: map.flags,
-    ...(isReefOrLater ? { flags_state: flagsState(map.flags) } : {}),
+    ...(release >= SINCE.namedFsFlags ? { flags_state: flagsState(map.flags, release) } : {}),
     ever_allowed_features: map.everAllowedFeatures,
     explicitly_allowed_features: map.explicitlyAllowedFeatures,
     created: printUtime(map.created),
@@ -114,7 +114,7 @@ export const printMdsMap = (map: MdsMap, release: number): string => {
   const fields: readonly (readonly [string, string | number | bigint])[] = [
     ['fs_name', map.fsName],
     ['epoch', map.epoch],
-    ['flags', map.flags.toString(16) + (isReefOrLater ? printFlags(map.flags) : '')],
+    ['flags', map.flags.toString(16) + (release >= SINCE.namedFsFlags ? printFlags(map.flags, release) : '')],
     ['created', printUtime(map.created)],
     ['modified', printUtime(map.modified)],
     ['tableserver', map.tableserver],

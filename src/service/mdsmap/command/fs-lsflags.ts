@@ -14,7 +14,7 @@ export const fsLsflags = serviceCommand({
   help: 'list the flags set on a ceph filesystem',
   module: 'fs',
   perms: 'r',
-  query: ({ committed }, { session }, command) => {
+  query: ({ release, committed }, { session }, command) => {
     const { fs_name: name } = command.args
     const fs = findFilesystemByName(visibleFsMap(committed.mdsmap.map, session), name)
     return fs === undefined
@@ -22,8 +22,8 @@ export const fsLsflags = serviceCommand({
       : streamed(
           formatted(
             command,
-            () => flagsState(fs.mdsMap.flags),
-            () => printFlags(fs.mdsMap.flags),
+            () => flagsState(fs.mdsMap.flags, release),
+            () => printFlags(fs.mdsMap.flags, release),
           ),
         )
   },

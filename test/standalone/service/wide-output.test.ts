@@ -70,7 +70,8 @@ describe('as in Ceph,', () => {
     const { command } = goodCommand({ prefix: 'osd set', key: 'noout' })
     const request: Request = { session: testSession(), message: { _tag: 'MMonGetMap' }, tid: 1n, command }
     assert.match(auditSubject(request, RELEASE.tentacle), / cmd=\{.*\} $/)
-    assert.match(auditFinishedLine(request), / cmd='\[\{.*\}\]': finished$/)
+    assert.match(auditFinishedLine(request, 21), / cmd='\{.*\} ': finished$/)
+    assert.match(auditFinishedLine(request, 20), / cmd='\[\{.*\}\]': finished$/)
   })
 
   it('`config set` refuses an empty address', () => {

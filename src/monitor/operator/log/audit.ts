@@ -40,10 +40,11 @@ export const truncateForAudit = (text: string): string =>
 const textOf = ({ command }: Request): string =>
   command === undefined ? '' : truncateForAudit(commandForLog(command))
 
-/** The audit line of a committed change, with only the sender for a command that always takes a secret. */
-export const auditFinishedLine = (request: Request): string => {
+/** The audit line of a committed change, with only the sender for a command that always takes a secret. Ceph 21 drops the brackets here too. */
+export const auditFinishedLine = (request: Request, release: number): string => {
   const prefix = request.command?.prefix ?? ''
-  return auditSource(request) + (isAudited(prefix) ? `cmd='[${textOf(request)}]': finished` : '')
+  const command = release >= RELEASE.umbrella ? `${textOf(request)} ` : `[${textOf(request)}]`
+  return auditSource(request) + (isAudited(prefix) ? `cmd='${command}': finished` : '')
 }
 
 /** Returns a command's text for logs. Use it only for known commands: the name of an unknown command may be a secret. */

@@ -12,9 +12,10 @@ import { monCommands } from '#monitor/client/command/registry.ts'
 import { commandDescriptions } from '#service/command/command-descriptions.ts'
 import { mgrCommands } from '#service/mgr/command-table.ts'
 import { decodeCreatingPgs, encodeCreatingPgs } from '#service/osdmap/pg/creating-pgs/creating-pgs.ts'
+import { digestOf } from '#tools/differential/digest.ts'
 import { BACKPORTED_COMMANDS } from '#tools/differential/mask.ts'
 import { decoded } from '#tools/harness/decoded.ts'
-import { digestOf, outcomesOf, readTranscript } from '#tools/harness/service/transcript.ts'
+import { outcomesOf, readTranscript } from '#tools/harness/service/transcript.ts'
 
 interface Recording {
   readonly version: string

@@ -4,7 +4,6 @@
  * A transcript is NDJSON, one command a line with its outcome. It was recorded with librados from a single new ceph-mon
  * 16.2.15 without OSDs, with default options except for mon_allow_pool_delete = true.
  */
-import { createHash } from 'node:crypto'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { textOf } from '#base/text.ts'
@@ -16,8 +15,6 @@ import type { Context } from '#service/contract.ts'
 import { EMPTY_MDS_LEADER_STATE, NO_REPORTS } from '#service/mdsmap/state.ts'
 import { INITIAL_MGRSTAT_STATE } from '#service/mgrstat/state.ts'
 import { osdmapService } from '#service/osdmap/service.ts'
-import { REWORDINGS } from '../../differential/intended.ts'
-import { BACKPORTED_FIELD } from '../../differential/mask.ts'
 import { Harness, testOptions } from './context.ts'
 
 interface Exchange {
@@ -64,14 +61,6 @@ const comparable = (text: string): string =>
 
 export const outcome = (code: number, text: string, data: Buffer): string =>
   comparable(`${code} ${text}\n${textOf(data)}`)
-
-/** An outcome without the differences from later releases that are intended. */
-export const essentialOf = (text: string): string =>
-  REWORDINGS.reduce((rest, { pattern }) => rest.replace(pattern, ''), text.replace(BACKPORTED_FIELD, ''))
-
-/** The code of an outcome, and a hash of the rest. The recordings of later releases keep only this. */
-export const digestOf = (text: string): string =>
-  `${Number.parseInt(text)} ${createHash('sha256').update(essentialOf(text)).digest('base64').slice(0, 6)}`
 
 /** A new osdmap service with the options of the recordings. */
 export const freshOsdmap = (changes: Partial<Context> = {}): Harness<'osdmap'> => {

@@ -249,6 +249,24 @@ describe('the ANA group of a dead NVMe-oF gateway, which another location serves
     })
 })
 
+it('a group of NVMe-oF gateways makes no epoch while all locations are healthy', async () => {
+  const side = new OurSide({ monclave_ceph_version: 'ceph version 20.2.5 (0) tentacle (stable)' })
+  for (const [n, location] of [
+    [1, 'east'],
+    [2, 'west'],
+  ] as const) {
+    await side.take(gatewayCommand('create', { id: `gw${n}` }))
+    await side.take(gatewayCommand('set-location', { id: `gw${n}`, location }))
+    await side.take({ _tag: 'Start', n })
+  }
+  await run(side, [1, 2], 40)
+  const epoch = (): bigint => side.harness.context.store.u64('nvmeofgw', 'last_committed')
+  const before = epoch()
+  await run(side, [1, 2], 40)
+  assert.ok(before > 0n)
+  assert.equal(epoch(), before)
+})
+
 it('a beacon of an NVMe-oF gateway that is truncated, or has an unknown availability, is not decoded', () => {
   const raw = encodeMessage(beaconOf(1), { tid: 0n })
   for (let length = 0; length < raw.front.length; length++)

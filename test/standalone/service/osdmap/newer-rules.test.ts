@@ -121,7 +121,7 @@ describe('the health check OSD_UNREACHABLE', () => {
 })
 
 describe('the usage of a pool', () => {
-  it('is scaled by its degraded objects only before release 19', () => {
+  it('is scaled by its degraded objects only before release 18', () => {
     const { map } = cluster().state
     const stat = {
       ...NO_POOL_STAT,
@@ -131,7 +131,7 @@ describe('the usage of a pool', () => {
     const stored = (release: number): bigint =>
       poolUsage(map, EMPTY_PG_MAP_DIGEST, expectDefined(map.pools.get(1n), 'a pool'), stat, release)
         .storedData
-    assert.deepEqual([RELEASE.reef, RELEASE.squid].map(stored), [1000n, 500n])
+    assert.deepEqual([RELEASE.quincy, RELEASE.reef].map(stored), [1000n, 500n])
   })
 })
 

@@ -127,8 +127,8 @@ describe('the uuid of a new OSD', () => {
 })
 
 describe('a destroyed OSD', () => {
-  it('is left out of `node ls` from release 19 on', () => {
-    const lists = [RELEASE.reef, RELEASE.squid].map((release) => {
+  it('is left out of `node ls` from release 18 on', () => {
+    const lists = [RELEASE.quincy, RELEASE.reef].map((release) => {
       const cluster = smallCluster(2, {}, release)
       must(cluster, 'osd down', { ids: ['0'] })
       must(cluster, 'osd destroy-actual', { id: 0, yes_i_really_mean_it: true })

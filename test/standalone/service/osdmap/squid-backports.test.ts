@@ -7,8 +7,8 @@ import { withInc } from '#service/osdmap/pending.ts'
 import { firstPool, must, smallCluster } from './small-cluster.ts'
 
 describe('release 19', () => {
-  it('shows whether a pool is stretched, unlike release 18', () => {
-    const isShown = [RELEASE.reef, RELEASE.squid].map((release) => {
+  it('shows whether a pool is stretched, unlike release 17', () => {
+    const isShown = [RELEASE.quincy, RELEASE.squid].map((release) => {
       const cluster = smallCluster(0, {}, release)
       must(cluster, 'osd pool create', { pool: 'p' })
       return must(cluster, 'osd dump', { format: 'json' }).data.includes('is_stretch_pool')

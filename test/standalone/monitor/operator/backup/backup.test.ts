@@ -135,6 +135,7 @@ describe('commands for backups', () => {
       ...NO_BACKUPS,
       newestMs: START,
       triedMs: START,
+      startedMs: turn.steadyMs,
       cleanedMs: START,
       ranks: '',
     })

@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { releaseName } from '#ceph/codec/type/release.ts'
+import { BACKPORTED_FIELD } from '#tools/differential/mask.ts'
 import { nightlyIf } from '#tools/harness/nightly.ts'
 import { type CephRelease, cephReleases, NEWER_SUITES, runProgram } from '#tools/harness/real/ceph-release.ts'
 import { until } from '#tools/harness/real/daemons.ts'
@@ -76,9 +77,10 @@ const mixedQuorum = (title: string, release: CephRelease, port: number, place: n
         ['mon', 'dump', '-f', 'json'],
       ]
       for (const args of reads) {
-        const first = await cluster.okAt('a', args)
-        for (const mon of ['b', 'c'])
-          assert.equal(await cluster.okAt(mon, args), first, `mon.${mon}: ${args.join(' ')}`)
+        const read = async (mon: string): Promise<string> =>
+          (await cluster.okAt(mon, args)).replace(BACKPORTED_FIELD, '')
+        const first = await read('a')
+        for (const mon of ['b', 'c']) assert.equal(await read(mon), first, `mon.${mon}: ${args.join(' ')}`)
       }
     })
 

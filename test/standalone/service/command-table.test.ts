@@ -6,7 +6,7 @@ import { RELEASE } from '#ceph/codec/type/release.ts'
 import { monCommands } from '#monitor/client/command/registry.ts'
 import { TELL_COMMANDS, tellCommands } from '#monitor/operator/tell/commands.ts'
 import { commandDescriptions, tellDescriptions, tellHelp } from '#service/command/command-descriptions.ts'
-import { parseSignature, prefixOf } from '#service/command/command-signature.ts'
+import { parseSignature } from '#service/command/command-signature.ts'
 import { commandProblem } from '#service/command/validate-command.ts'
 import { MGR_COMMAND_TABLE, mgrCommands } from '#service/mgr/command-table.ts'
 import table20 from '#test/fixture/service/command-table-20.json' with { type: 'json' }

@@ -84,10 +84,8 @@ const enqueueJob = (turn: Turn<'backup'>, job: BackupJob): void => {
 
 const startJob = (turn: Turn<'backup'>, { work }: BackupJob): void => {
   const { backup } = turn.state
-  if (work !== 'cleanup')
-    turn.update({
-      backup: { ...backup, triedMs: turn.now, startedMs: turn.steadyMs, ranks: mdsRankCountsOf(turn.state) },
-    })
+  const attempt = work === 'cleanup' ? {} : { triedMs: turn.now, ranks: mdsRankCountsOf(turn.state) }
+  turn.update({ backup: { ...backup, ...attempt, startedMs: turn.steadyMs } })
   turn.emit({ _tag: 'Maintain', task: buildBackupRequest(turn, work) })
 }
 
@@ -122,6 +120,8 @@ export const handleBackupEnded = (turn: Turn<'backup' | 'request'>, outcome: Bac
       newestMs: outcome.newestMs ?? backup.newestMs,
       failure: isCleanup ? backup.failure : outcome.failure,
       cleanedMs: isCleanup ? turn.now : backup.cleanedMs,
+      lastBytes: outcome.made?.bytes ?? backup.lastBytes,
+      keptCount: outcome.kept > 0 ? outcome.kept : backup.keptCount,
     },
   })
   countOutcome(turn, isCleanup, outcome)
@@ -142,13 +142,15 @@ export const handleDiskMeasured = (turn: Turn<'backup'>, { reclaimed }: DiskUsag
 
 const countOutcome = (turn: Turn, isCleanup: boolean, { made, removed, failure }: BackupOutcome): void => {
   for (let i = 0; i < removed; i++) turn.count('mon.backup_cleanup_deleted')
+  const tookMs = turn.steadyMs - (turn.state.backup.startedMs ?? turn.steadyMs)
   if (isCleanup) {
+    turn.measure('mon.backup_cleanup_duration', tookMs)
     turn.count('mon.backup_cleanup_started')
     turn.count(failure === undefined ? 'mon.backup_cleanup_success' : 'mon.backup_cleanup_failed')
   } else if (made !== undefined || failure !== undefined) {
     turn.count('mon.backup_started')
     turn.count(made === undefined ? 'mon.backup_failed' : 'mon.backup_success')
-    turn.measure('mon.backup_duration', turn.steadyMs - (turn.state.backup.startedMs ?? turn.steadyMs))
+    turn.measure('mon.backup_duration', tookMs)
   }
 }
 

@@ -20,8 +20,11 @@ export interface BackupState extends BackupHealth {
   readonly repliedMs: ReadonlyMap<number, number>
   /** The `ranks` field of the last BackupRequest that asked for a new backup. */
   readonly ranks?: string
-  /** When the last backup began, on the `steadyMs` clock. */
+  /** When the last job began, on the `steadyMs` clock. */
   readonly startedMs?: number
+  /** The size of the last backup, and the number of backups that the last cleanup has kept. */
+  readonly lastBytes?: number | undefined
+  readonly keptCount?: number | undefined
   /** The queue; its first job is running. */
   readonly jobs: readonly BackupJob[]
   /** When old backups were last removed, in ms since 1970. */

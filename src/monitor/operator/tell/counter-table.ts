@@ -56,6 +56,7 @@ export const COUNTER_TABLE = {
   'mon.backup_cleanup_started': count('Cleanups of old backups that were tried', sinceUmbrella),
   'mon.backup_cleanup_success': count('Cleanups that succeeded', sinceUmbrella),
   'mon.backup_cleanup_failed': count('Cleanups that failed', sinceUmbrella),
+  'mon.backup_cleanup_duration': latency('Time that a cleanup took', sinceUmbrella),
   'mon.backup_cleanup_deleted': gauge('Old backups that were removed', sinceUmbrella),
 
   'paxos.start_leader': count('Starts in leader role'),

@@ -68,6 +68,16 @@ export const STATE_COUNTERS: readonly PerfCounter[] = [
     value: ({ backup }: MonitorState) => (backup.failure === undefined ? 0 : (backup.triedMs ?? 0)),
   },
   {
+    path: 'mon.backup_last_size',
+    ...gauge('Bytes of the last backup that this process has made', { since: RELEASE.umbrella }),
+    value: ({ backup }: MonitorState) => backup.lastBytes ?? 0,
+  },
+  {
+    path: 'mon.backup_cleanup_kept',
+    ...gauge('Backups that the last cleanup has kept', { since: RELEASE.umbrella }),
+    value: ({ backup }: MonitorState) => backup.keptCount ?? 0,
+  },
+  {
     path: 'mon.backup_cleanup_running',
     ...gauge('Whether old backups are being removed', { since: RELEASE.umbrella }),
     value: ({ backup }: MonitorState) => Number(backup.jobs[0]?.work === 'cleanup'),

@@ -136,6 +136,8 @@ describe('commands for backups', () => {
       newestMs: START,
       triedMs: START,
       startedMs: turn.steadyMs,
+      lastBytes: 5,
+      keptCount: undefined,
       cleanedMs: START,
       ranks: '',
     })

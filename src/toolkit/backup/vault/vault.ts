@@ -25,6 +25,7 @@ import { isBucket, openStorage } from './storage.ts'
 
 /** Writes a private key, as age-keygen does; returns the public key. */
 export const makeKey = async (file: string): Promise<string> => {
+  // eslint-disable-next-line @typescript-eslint/no-deprecated -- every version of the program age reads this type of key
   const identity = await generateX25519Identity()
   const recipient = await identityToRecipient(identity)
   await writeFile(file, `# public key: ${recipient}\n${identity}\n`, { flag: 'wx', mode: 0o600, flush: true })

@@ -3,7 +3,6 @@
  * of all services. They also arrive while the vault waits for the bucket, and the vault is restarted between polls.
  */
 import assert from 'node:assert/strict'
-import { generateX25519Identity, identityToRecipient } from 'age-encryption'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -17,6 +16,7 @@ import { readVault } from '#toolkit/backup/vault/read.ts'
 import { Replica } from '#toolkit/backup/vault/replica.ts'
 import type { StorageBackend } from '#toolkit/backup/vault/storage.ts'
 import { BufferedReplica, WriteQueue } from '#toolkit/backup/vault/write-queue.ts'
+import { makeKey } from '#toolkit/backup/vault/vault.ts'
 import { Random } from '#tools/harness/random.ts'
 import { FSID } from '#tools/harness/service/context.ts'
 import { RandomCluster } from '#tools/harness/service/random/cluster.ts'
@@ -148,9 +148,7 @@ describe('a vault whose bucket fails at random', function () {
 
   before(async () => {
     directory = mkdtempSync(join(tmpdir(), 'vault-outage-'))
-    const identity = await generateX25519Identity()
-    writeFileSync(join(directory, 'key'), identity)
-    recipient = await identityToRecipient(identity)
+    recipient = await makeKey(join(directory, 'key'))
   })
 
   after(() => rmSync(directory, { recursive: true }))

@@ -77,8 +77,10 @@ const mixedQuorum = (title: string, release: CephRelease, port: number, place: n
         ['mon', 'dump', '-f', 'json'],
       ]
       for (const args of reads) {
-        const read = async (mon: string): Promise<string> =>
-          (await cluster.okAt(mon, args)).replace(BACKPORTED_FIELD, '')
+        const read = async (mon: string): Promise<string> => {
+          const text = await cluster.okAt(mon, args)
+          return major === 18 ? text.replace(BACKPORTED_FIELD, '') : text
+        }
         const first = await read('a')
         for (const mon of ['b', 'c']) assert.equal(await read(mon), first, `mon.${mon}: ${args.join(' ')}`)
       }

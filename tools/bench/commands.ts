@@ -1,7 +1,6 @@
-/** The tables of the pauses of commands: on an idle machine and beside busy loops, with our defaults and with a short silence. */
+/** The tables of the pauses of commands: on an idle machine, and beside busy loops. */
 import { spawn } from 'node:child_process'
-import { FAULTS } from '../harness/real/faults.ts'
-import { CONTENDERS, PUBLISHED_TURNS_MIN, takeTurns, TUNED_CONTENDERS } from './contender.ts'
+import { ALL_CONTENDERS, PUBLISHED_TURNS_MIN, takeTurns } from './contender.ts'
 import { measureEtcd } from './etcd.ts'
 import { FAILOVER_ROWS, measureFailover } from './failover.ts'
 import { leaveFigures } from './figures.ts'
@@ -10,19 +9,7 @@ import { medianAndWorst } from './runs.ts'
 
 const FIRST_PORT = 22_400
 const ETCD_PORT = 22_500
-const BUSY_LOOPS = 4
-
-const WITH_DEFAULTS = { rows: FAILOVER_ROWS, contenders: CONTENDERS }
-/** Only the pause after a fault depends on `monclave_silence`. */
-export const FAULT_ROWS = FAILOVER_ROWS.filter((row) => FAULTS.some(({ title }) => title === row.title))
-const TUNED = { rows: FAULT_ROWS, contenders: TUNED_CONTENDERS }
-
-const TABLES = {
-  commands: { ...WITH_DEFAULTS, loops: 0 },
-  busy: { ...WITH_DEFAULTS, loops: BUSY_LOOPS },
-  'lease-commands': { ...TUNED, loops: 0 },
-  'lease-busy': { ...TUNED, loops: BUSY_LOOPS },
-}
+const BUSY_LOOPS = { commands: 0, busy: 4 } as const
 
 /** Each loop has a session of its own, as a daemon has, because Linux may share the CPU among sessions first. Source: sched(7), autogroup. */
 const besideLoops = async (count: number, run: () => Promise<void>): Promise<void> => {
@@ -41,16 +28,15 @@ const besideLoops = async (count: number, run: () => Promise<void>): Promise<voi
 }
 
 export const printCommandPauses = async (
-  table: keyof typeof TABLES,
+  table: keyof typeof BUSY_LOOPS,
   isChosen: (title: string) => boolean,
   columns: readonly Column[],
   turns: number,
 ): Promise<void> => {
-  const whole = TABLES[table]
-  const rows = whole.rows.filter(({ title }) => isChosen(title))
+  const rows = FAILOVER_ROWS.filter(({ title }) => isChosen(title))
   if (rows.length === 0 || columns.length === 0) return
   const measured = new Map(columns.map((column) => [column, new Array<Cell | undefined>()]))
-  await besideLoops(whole.loops, async () => {
+  await besideLoops(BUSY_LOOPS[table], async () => {
     for (const row of rows) {
       const results = await takeTurns(columns, turns, async (column) => {
         const cell = await (column === 'etcd'
@@ -65,6 +51,6 @@ export const printCommandPauses = async (
   const heading = `pause of commands${turns === 1 ? '' : `: median (worst) of ${turns} trials`}`
   const printed = printComparison(heading, rows, measured)
   const isComplete =
-    rows.length === whole.rows.length && whole.contenders.every((one) => columns.includes(one))
+    rows.length === FAILOVER_ROWS.length && ALL_CONTENDERS.every((one) => columns.includes(one))
   if (isComplete && turns >= PUBLISHED_TURNS_MIN) leaveFigures(table, [printed])
 }

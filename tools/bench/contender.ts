@@ -4,8 +4,7 @@ import { confLines, SHORT_LEASE } from './pause/timers.ts'
 
 export type Contender = Implementation | 'short-lease' | 'short-silence'
 export const CONTENDERS: readonly Contender[] = ['ours', 'real', 'short-lease']
-/** Both kinds of monitors, tuned for a fast failover. */
-export const TUNED_CONTENDERS: readonly Contender[] = ['short-silence', 'short-lease']
+/** With Monclave tuned for a fast failover too. */
 export const ALL_CONTENDERS: readonly Contender[] = ['ours', 'short-silence', 'real', 'short-lease']
 export const SHORT_SILENCE = { monclave_silence: 0.4 }
 

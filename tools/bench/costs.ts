@@ -21,15 +21,22 @@ import { wholeQuorum } from '../harness/real/mon-status.ts'
 import { type Implementation, type QuorumCluster, startQuorum } from '../harness/real/quorum-cluster.ts'
 import { leaveFigures } from './figures.ts'
 import { DAEMON_SETTINGS, withDaemons } from './real-daemons.ts'
-import { type Cell, cpuMsOf, IMPLEMENTATIONS, pidOf, printComparison, type Row } from './report.ts'
+import {
+  type Cell,
+  cpuMsOf,
+  diskBytesDuring,
+  IMPLEMENTATIONS,
+  ioOf,
+  printComparison,
+  type Row,
+  SETTLE_MS,
+} from './report.ts'
 import { exitOnProblem, onlyProblem, rowsProblem } from './selection.ts'
 
 const PORT = 22_750
 const MONCLAVE = join(import.meta.dirname, '../../bin/monclave')
 const SETTINGS = ['paxos propose interval = 0.001', 'paxos min wait = 0.001']
 const TIMEOUT_MS = 120_000
-/** For RocksDB's compactions to end. */
-const SETTLE_MS = 3000
 const WEAR = { keys: 500, randomBytesPerKey: 45_000, linesUntilTrims: 800, lines: 1500 } as const
 const HISTORY = { osds: 2000, copiedEpochs: 200, restoredEpochs: 10_000 } as const
 const QUIET = { daemons: { osd: 4, mgr: 2, mds: 2 }, warmUpSeconds: 180, seconds: 120 } as const
@@ -41,12 +48,6 @@ const CHILDREN_TIME_FIELDS = [13, 15] as const
 const TICK_MS = 10
 
 const megabytes = (bytes: number): string => `${(bytes / 1e6).toFixed(1)} MB`
-
-/** `write_bytes` have gone to the disk; `wchar` also counts Node.js' writes to sockets. */
-const ioOf = (cluster: QuorumCluster, field: 'write_bytes' | 'wchar'): number =>
-  Number(
-    new RegExp(`^${field}: (\\d+)$`, 'm').exec(readFileSync(`/proc/${pidOf(cluster, 'a')}/io`, 'utf8'))?.[1],
-  )
 
 /** Sends one command after the other, so that each is a commit. */
 const repeat = async (
@@ -75,12 +76,7 @@ const diskWear = async (cluster: QuorumCluster): Promise<Cell> => {
   }))
   await log(WEAR.linesUntilTrims)
   await compact(cluster)
-  const before = ioOf(cluster, 'write_bytes')
-  await log(WEAR.lines)
-  await sleep(SETTLE_MS)
-  const bytes = ioOf(cluster, 'write_bytes') - before
-  if (!(bytes > 0))
-    throw new Error(`the file system of ${cluster.directory} counts no writes: set TMPDIR to a disk`)
+  const bytes = await diskBytesDuring(cluster, 'a', () => log(WEAR.lines))
   return { text: megabytes(bytes), figure: bytes }
 }
 
@@ -122,9 +118,9 @@ const firstCopy = async (cluster: QuorumCluster): Promise<Cell> => {
   const store = join(cluster.dataDirectory('a'), 'store.db')
   const tables = readdirSync(store).filter((name) => name.endsWith('.sst'))
   const stored = tables.reduce((sum, name) => sum + statSync(join(store, name)).size, 0)
-  const before = ioOf(cluster, 'wchar')
+  const before = ioOf(cluster, 'a', 'wchar')
   await copyToVault(cluster)
-  const bytes = ioOf(cluster, 'wchar') - before
+  const bytes = ioOf(cluster, 'a', 'wchar') - before
   return { text: `${megabytes(bytes)} of ${megabytes(stored)}`, figure: bytes }
 }
 
@@ -147,10 +143,10 @@ const quietCosts = (cluster: QuorumCluster): Promise<Cell> =>
   withDaemons(cluster, QUIET.daemons, { say: () => undefined, startedMs: awakeMs() }, async () => {
     const cpuMs = (): number => cluster.names.reduce((sum, name) => sum + cpuMsOf(cluster, name), 0)
     await sleep(1000 * QUIET.warmUpSeconds)
-    const before = { ms: cpuMs(), bytes: ioOf(cluster, 'write_bytes') }
+    const before = { ms: cpuMs(), bytes: ioOf(cluster, 'a', 'write_bytes') }
     await sleep(1000 * QUIET.seconds)
     const msPerSecond = (cpuMs() - before.ms) / QUIET.seconds
-    const dayBytes = ((ioOf(cluster, 'write_bytes') - before.bytes) * DAY_SECONDS) / QUIET.seconds
+    const dayBytes = ((ioOf(cluster, 'a', 'write_bytes') - before.bytes) * DAY_SECONDS) / QUIET.seconds
     return { text: `${msPerSecond.toFixed(0)} ms/s, ${(dayBytes / 1e9).toFixed(1)} GB`, figure: msPerSecond }
   })
 

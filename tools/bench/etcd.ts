@@ -76,10 +76,9 @@ const gap =
 export const ETCD_ROWS: readonly { readonly title: string; readonly measure: Measure }[] = [
   { title: 'writes, 1 client at the leader, warm', measure: writes(1) },
   { title: 'writes, 128 clients', measure: writes(128) },
-  ...(['leader', 'peon'] as const).flatMap((victim) => [
-    { title: `${victim} killed`, measure: gap(victim, 'SIGKILL') },
-    { title: `${victim} stopped (SIGSTOP)`, measure: gap(victim, 'SIGSTOP') },
-  ]),
+  { title: 'leader killed', measure: gap('leader', 'SIGKILL') },
+  { title: 'leader stopped (SIGSTOP)', measure: gap('leader', 'SIGSTOP') },
+  { title: 'peon killed', measure: gap('peon', 'SIGKILL') },
 ]
 
 /** Undefined if etcd has no such row. */

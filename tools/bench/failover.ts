@@ -1,4 +1,4 @@
-/** Measures how long a quorum acknowledges no write when one of its monitors fails, restarts, joins or is removed. */
+/** Measures how long a quorum acknowledges no write when one of its monitors fails, restarts or joins. */
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -100,32 +100,23 @@ const addedGap = async (cluster: QuorumCluster): Promise<Cell> => {
   })
 }
 
-const removedGap = async (cluster: QuorumCluster): Promise<Cell> => {
-  await addedGap(cluster)
-  const leader = await whole(cluster, [...NAMES, NEW_NAME])
-  const others = [...NAMES, NEW_NAME].filter((name) => name !== leader)
-  await sleep(REST_MS)
-  return gapDuring(cluster, others, async () => {
-    cluster.ok(['mon', 'rm', leader])
-    await whole(cluster, others)
-  })
-}
-
 type GapRow = Omit<Row, 'measure'> & {
   readonly measure: (cluster: QuorumCluster, links: Links) => Promise<Cell>
 }
 
 const targetOf = (gapMax: number): string => `<= ${gapMax.toFixed(1)} s`
 
+/** The other faults are noticed by the same timers as a leader that is stopped or cut off. */
+const MEASURED_FAULTS = FAULTS.filter(({ title }) => /^leader|killed/.test(title))
+
 export const FAILOVER_ROWS: readonly GapRow[] = [
-  ...FAULTS.map((fault) => ({
+  ...MEASURED_FAULTS.map((fault) => ({
     title: fault.title,
     target: targetOf(fault.gapMax),
     measure: (cluster: QuorumCluster, links: Links) => faultGap(fault, cluster, links),
   })),
   { title: 'all killed and started', target: targetOf(1), measure: restartGap },
   { title: 'a monitor added', target: targetOf(0.5), measure: addedGap },
-  { title: 'the leader removed (mon rm)', target: targetOf(1), measure: removedGap },
 ]
 
 /** Each row gets a new quorum: the stall of one fault would lengthen the timeout for the next. */

@@ -1,7 +1,7 @@
 /**
  * `make bench`: compares our monitors with ceph-mon, and with a ceph-mon that has a short lease, on one machine, through librados.
  *
- *   [--only ours|real|short-lease|etcd] [--rows REGEXP] [--seconds N] [--runs N] [--fault-seconds N] [--jobs N] [--trials N]
+ *   [--only ours|short-silence|real|short-lease|etcd] [--rows REGEXP] [--seconds N] [--runs N] [--fault-seconds N] [--jobs N] [--trials N]
  *
  * `--rows` is matched against each row's title, and against `TABLE: TITLE`. A complete table is written for `make pages`.
  *
@@ -22,6 +22,7 @@ import { monStatus } from '../harness/real/mon-status.ts'
 import { makeQuorum, type QuorumCluster, waitForQuorum } from '../harness/real/quorum-cluster.ts'
 import { printCommandPauses } from './commands.ts'
 import {
+  ALL_CONTENDERS,
   type Contender,
   CONTENDERS,
   implementationOf,
@@ -40,7 +41,15 @@ import { LASTING_ROWS, printLastingFaults } from './lasting/table.ts'
 import { load, rateText } from './load.ts'
 import { MEMORY_ROWS } from './memory.ts'
 import { choosePauseRows, pauseRows, printPauseRows } from './pause/table.ts'
-import { type Cell, type Column, cpuMsOf, IMPLEMENTATIONS, printComparison, type Row } from './report.ts'
+import {
+  type Cell,
+  type Column,
+  cpuMsOf,
+  diskBytesDuring,
+  IMPLEMENTATIONS,
+  printComparison,
+  type Row,
+} from './report.ts'
 import { medianCell } from './runs.ts'
 import { countProblem, exitOnProblem, onlyProblem, PROGRAMS, rowsProblem } from './selection.ts'
 
@@ -103,6 +112,19 @@ const cpuRow = (when: string, earlier: number, count: number, target: string): R
     return { text: `${figure.toFixed(2)} ms`, figure }
   },
 })
+
+const DISK_WRITES = 1000
+
+const diskRow: Row = {
+  title: "the leader's bytes written to disk, per write",
+  target: '<= 0.5 x',
+  measure: async (cluster) => {
+    const bytes = await diskBytesDuring(cluster, LEADER, () => {
+      load(cluster, 'write', 1, `${DISK_WRITES}x`, LEADER)
+    })
+    return { text: `${(bytes / DISK_WRITES / 1000).toFixed(1)} kB`, figure: bytes }
+  },
+}
 
 const leads = async (cluster: QuorumCluster, name: string): Promise<boolean> => {
   const status = await monStatus(cluster.adminSocket(name))
@@ -167,6 +189,7 @@ const PARTS: readonly Part[] = [
     rows: [
       cpuRow('the first 200', 0, 200, '<= 1 x'),
       cpuRow('after 1,000', 800, 1000, '<= 0.5 x'),
+      diskRow,
       writeRow('warm', '<= 1 ms'),
       rateRow('writes', 'write', 128, '>= 15 x'),
       rateRow('pool creations', 'pool', 1),
@@ -205,7 +228,7 @@ const isChosen = (table: string, title: string): boolean =>
 
 exitOnProblem(
   ...(['fault-seconds', 'jobs', 'trials', 'runs'] as const).map((name) => countProblem(name, options[name])),
-  onlyProblem(options.only, [...CONTENDERS, 'etcd']),
+  onlyProblem(options.only, [...ALL_CONTENDERS, 'etcd']),
   rowsProblem(options.rows, [
     ...PARTS.flatMap(({ table, rows }) => rows.flatMap(({ title }) => namesOf(table, title))),
     ...FAILOVER_ROWS.flatMap(({ title }) => [...namesOf('commands', title), `busy: ${title}`]),
@@ -253,24 +276,25 @@ const measure = async (
 }
 
 const runs = Number(options.runs)
-const contenders = CONTENDERS.filter((name) => (options.only ?? name) === name)
+const isWanted = (column: Column): boolean => (options.only ?? column) === column
+const contenders = CONTENDERS.filter(isWanted)
 
-/** With etcd, if it has one of the chosen rows of the table. */
-const columnsOf = (table: string, rows: readonly Pick<Row, 'title'>[]): readonly Column[] => {
-  const isWanted =
-    (options.only ?? 'etcd') === 'etcd' &&
-    ETCD_ROWS.some(({ title }) => isChosen(table, title) && rows.some((row) => row.title === title))
-  if (!isWanted) return contenders
-  if (etcdVersion() !== undefined) return [...contenders, 'etcd']
+/** A column for etcd, if it has one of the chosen rows of the table. */
+const etcdColumn = (table: string, rows: readonly Pick<Row, 'title'>[]): readonly Column[] => {
+  const hasRow = ETCD_ROWS.some(
+    ({ title }) => isChosen(table, title) && rows.some((row) => row.title === title),
+  )
+  if (!hasRow || !isWanted('etcd')) return []
+  if (etcdVersion() !== undefined) return ['etcd']
   process.stderr.write("etcd is not measured: it is not in PATH. Debian's package is etcd-server\n")
   if (options.only === 'etcd') process.exitCode = 1
-  return contenders
+  return []
 }
 
 const printPart = async (part: Part): Promise<readonly Table[]> => {
   const matching = part.rows.filter(({ title }) => isChosen(part.table, title))
   const chosen = part.isWhole && matching.length > 0 ? part.rows : matching
-  const columns = columnsOf(part.table, chosen)
+  const columns = [...contenders, ...etcdColumn(part.table, chosen)]
   if (chosen.length === 0 || columns.length === 0) return []
   const rows = [startRow, ...chosen]
   const results = await (part.isConcurrent ? runConcurrently : takeTurns)(columns, runs, (column) =>
@@ -305,12 +329,12 @@ if (counted.length > 0 && new RegExp(options.rows).test('counts')) {
 await printCommandPauses(
   'commands',
   (title) => isChosen('commands', title),
-  columnsOf('commands', FAILOVER_ROWS),
+  [...ALL_CONTENDERS.filter(isWanted), ...etcdColumn('commands', FAILOVER_ROWS)],
   runs,
 )
 // A pattern such as 'killed' must not start the busy loops.
 if (options.rows === '' || options.rows.includes('busy'))
-  await printCommandPauses('busy', (title) => isChosen('busy', title), contenders, runs)
+  await printCommandPauses('busy', (title) => isChosen('busy', title), ALL_CONTENDERS.filter(isWanted), runs)
 
 await printLastingFaults({
   only: options.only,

@@ -1,6 +1,7 @@
 /** Prints the results of benchmarks: our figures, Ceph's figures, their ratio, and the target. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { aligned } from '../harness/aligned.ts'
 import type { Implementation, QuorumCluster } from '../harness/real/quorum-cluster.ts'
 import type { Contender } from './contender.ts'
@@ -63,6 +64,30 @@ export const cpuMsOfProcess = (pid: string | number): number => {
 }
 
 export const cpuMsOf = (cluster: QuorumCluster, name: string): number => cpuMsOfProcess(pidOf(cluster, name))
+
+/** `write_bytes` have gone to the disk; `wchar` also counts Node.js' writes to sockets. */
+export const ioOf = (cluster: QuorumCluster, name: string, field: 'write_bytes' | 'wchar'): number =>
+  Number(
+    new RegExp(`^${field}: (\\d+)$`, 'm').exec(readFileSync(`/proc/${pidOf(cluster, name)}/io`, 'utf8'))?.[1],
+  )
+
+/** For RocksDB's compactions to end. */
+export const SETTLE_MS = 3000
+
+/** The bytes that a monitor writes to its disk for `work`, with the compactions that follow it. */
+export const diskBytesDuring = async (
+  cluster: QuorumCluster,
+  name: string,
+  work: () => Promise<void> | void,
+): Promise<number> => {
+  const before = ioOf(cluster, name, 'write_bytes')
+  await work()
+  await sleep(SETTLE_MS)
+  const bytes = ioOf(cluster, name, 'write_bytes') - before
+  if (!(bytes > 0))
+    throw new Error(`the file system of ${cluster.directory} counts no writes: set TMPDIR to a disk`)
+  return bytes
+}
 
 /** The memory of every monitor; the largest is compared. */
 export const memoryRow = (title: string, target: string, field?: 'RssAnon'): Row => ({

@@ -21,7 +21,7 @@ describe('the command line of `make bench`', () => {
     const chosen = (...args: string[]) => chooseProgram(args).flat().join(' ')
     assert.equal(chosen('--rows', 'store', '--only', 'ours'), 'store.ts --only ours')
     assert.equal(chosen('--osds', '9', '--rows=disaster: power'), 'disaster.ts --osds 9 --rows power')
-    assert.equal(chosen('--rows', 'lease', '--rows', '^cost'), 'short-lease.ts --rows ^cost')
+    assert.equal(chosen('--rows', 'lease', '--rows', 'clock'), 'short-lease.ts --rows clock')
     assert.equal(chosen('--rows', 'lasting: five'), 'quorum.ts --rows lasting: five')
     assert.equal(chosen(), 'quorum.ts')
   })

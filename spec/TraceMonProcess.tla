@@ -124,7 +124,8 @@ WriteProblem(m, r, line, i, isAsked) ==
         \* A full sync lacks the values that its provider trims meanwhile, and the trace those that were copied in a gap.
         [] r.isCopying /\ (line.first > 1 \/ line.followsGap) -> ""
         [] ~ (Max({r.keys.lastCommitted + 1, line.first}) .. last \subseteq Versions(values)) -> "it commits versions without their values"
-        [] ~ r.isCopying /\ \E v \in line.erased : v >= line.first -> "it erases a version that its step has kept"
+        [] ~ r.isCopying /\ \E v \in line.erased : v >= line.first ->
+             "it erases a version that its step has kept: erased = " \o Str(line.erased) \o " may go up to " \o Str(line.first - 1)
         [] OTHER -> ""
 
 OnWrite(m, line, i, isAsked) ==
@@ -226,7 +227,8 @@ ClientProblem(line) ==
     [] ShowsState(line) /\ line.version < line.shown ->
          "it serves a stale read: version " \o Str(line.version) \o " of " \o line.service
          \o ", after a reply has shown version " \o Str(line.shown)
-    [] \E v \in line.committed : line.version > v -> "it shows version " \o Str(line.version) \o " of " \o line.service \o ", which is not committed"
+    [] \E v \in line.committed : line.version > v ->
+         "it shows version " \o Str(line.version) \o " of " \o line.service \o ", which is not committed: the last is " \o Str(The(line.committed))
     [] OTHER -> ""
 
 TakeClient(line) ==

@@ -140,11 +140,7 @@ const checkWithTlc = async (
     { onWindow: ({ steps }) => print(`TLC: ${countText(steps)} of ${countText(total)} steps`) },
   )
   if (line !== undefined) {
-    const origin = readers.find(({ name }) => name === line.node)?.origins.get(line) ?? directory
-    const refusal = page.explain({
-      at: line,
-      reason: `${origin}: mon.${line.node}, ${line.action}${'numbers' in line ? ` ${JSON.stringify(line.numbers)}` : ''}: ${text}`,
-    })
+    const refusal = page.explainJudgement(line, text)
     print(refusal.reason)
     print(page.writeFailure(refusal, title, out))
   } else if (verdict !== 'conforms' && out !== undefined)

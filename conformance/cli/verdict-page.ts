@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url'
 import * as E from 'fp-ts/lib/Either.js'
 import { writePage } from '#toolkit/cli/write-report.ts'
 import type { Check, Conclusion, Verdict } from '#toolkit/report/verdict.ts'
-import { explained, type Refusal } from '../trace/contradiction.ts'
+import { explained, explainedJudgement, type Refusal } from '../trace/contradiction.ts'
 import { type Entry, isStep } from '../trace/entry.ts'
 
 /** At least this many of each monitor, which is more than a window of TLC has. */
@@ -39,6 +39,12 @@ export class VerdictPage {
 
   explain(refusal: Refusal): Refusal {
     return explained(refusal, [...this.recent.values()].flat(), (entry) => this.origins.get(entry))
+  }
+
+  explainJudgement(line: Entry, text: string): Refusal {
+    return explainedJudgement(line, text, [...this.recent.values()].flat(), (entry) =>
+      this.origins.get(entry),
+    )
   }
 
   /** Returns the link, or why there is none. The page has only steps, so an effect is shown at the step before it. */

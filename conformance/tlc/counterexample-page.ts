@@ -119,7 +119,7 @@ class Behaviour {
     for (const change of changes) this.move(change, change === received, positionOf)
     const others = stateChanges(old, state).filter(([path]) => !OF_A_MONITOR.test(path))
     for (const rank of concerned.length > 0 ? concerned : [taken?.to ?? 0]) {
-      const message = rank === taken?.to ? flatten(taken.removed[0], '') : {}
+      const message = rank === taken?.to ? { from: taken.from, ...flatten(taken.removed[0], '') } : {}
       this.events.push(positionOf(rank))
       this.perNode[rank]?.push({
         node: String(rank),

@@ -1,85 +1,57 @@
 /**
- * Explains a refusal by two lines that disagree about one message. A checker sees only that a message was never sent, or that the
- * monitors wait for each other, and so may stop at a line that is right.
+ * Explains a refusal by two lines that disagree about one fact. A checker sees only that a message was never sent, or that the monitors
+ * wait for each other, and so may stop at a line that is right.
  */
-import type { TraceLine } from '#consensus/trace/line.ts'
-import { type Entry, isGap, isStep } from './entry.ts'
-
-type Fields = TraceLine['args']
-
-/** One end of a message. */
-interface End {
-  readonly entry: Entry
-  readonly kind: string
-  readonly fields: Fields
-}
+import type { Entry } from './entry.ts'
+import { misplacedLines, type OriginOf } from './misplaced.ts'
+import { type Relation, relationsIn, type Statement } from './statement.ts'
 
 interface Contradiction {
-  readonly kind: string
   readonly field: string
-  /** The step that asks for the message; and the effect that sends it, or the step that receives it. */
-  readonly cause: readonly [entry: Entry, value: unknown]
-  readonly result: readonly [entry: Entry, value: unknown]
+  readonly cause: Statement
+  /** Equal statements, for one of which there is no cause. */
+  readonly results: readonly [Statement, ...Statement[]]
 }
 
-/** HandleLeaseAck receives LEASE_ACK. */
-const kindOf = (name: unknown): string =>
-  String(name)
-    .replace(/^Handle|^Receive/, '')
-    .replace(/(?<=[a-z])(?=[A-Z])/, '_')
-    .toUpperCase()
+const textOf = ({ subject, fields }: Statement): string =>
+  JSON.stringify([subject, Object.entries(fields).sort()])
 
-const askedIn = (entry: TraceLine): readonly End[] =>
-  entry.out.flatMap(({ kind, ...fields }) =>
-    'to' in fields ? [{ entry, kind: kindOf(kind), fields: { from: entry.after['rank'], ...fields } }] : [],
-  )
-
-const receivedIn = (entry: TraceLine): readonly End[] =>
-  'from' in entry.args && entry.action !== 'LoseMessage'
-    ? [{ entry, kind: kindOf(entry.action), fields: { ...entry.args, to: entry.before['rank'] } }]
-    : []
-
-/** Reduces an end to what the effect Send records. */
-const asSent = ({ entry, kind, fields: { epoch, pn = 0, lastCommitted = 0 } }: End): End => ({
-  entry,
-  kind,
-  fields: { node: entry.node, epoch, pn: Number(pn), lastCommitted: Number(lastCommitted) },
-})
-
-const textOf = ({ kind, fields }: End): string => JSON.stringify([kind, Object.entries(fields).sort()])
-
-const differingFields = (a: End, b: End): readonly string[] =>
+const differingFields = (a: Statement, b: Statement): readonly string[] =>
   Object.keys({ ...a.fields, ...b.fields }).filter(
     (name) => JSON.stringify(a.fields[name]) !== JSON.stringify(b.fields[name]),
   )
 
-/** Results without an equal cause are compared with the causes that are left. With more of them, lines are missing rather than wrong. */
+/** With more results that lack a cause, lines are missing rather than wrong. */
 const UNMATCHED_MAX = 20
+/** Several lost messages may resemble the one that was received, and several received ones each other. */
+const SHOWN_MAX = 3
 
-const contradictionsOf = (causes: readonly End[], results: readonly End[]): readonly Contradiction[] => {
+/** Compares each result without an equal cause with the causes that differ from it in one field, the nearest first. */
+const contradictionsOf = (
+  { causes, results, isUsedUp }: Relation,
+  distance: (a: Entry, b: Entry) => number,
+): readonly Contradiction[] => {
   const open = Map.groupBy(causes, textOf)
-  const unmatched = results.filter((result) => open.get(textOf(result))?.shift() === undefined)
-  const left = [...open.values()].flat()
-  return unmatched.slice(0, unmatched.length > UNMATCHED_MAX ? 0 : undefined).flatMap((result) =>
-    left.flatMap((cause): readonly Contradiction[] => {
-      const [field, ...more] = cause.kind === result.kind ? differingFields(cause, result) : []
-      if (field === undefined || more.length > 0 || field === 'node') return []
-      const [asked, got] = [cause.fields[field], result.fields[field]]
-      return [{ kind: cause.kind, field, cause: [cause.entry, asked], result: [result.entry, got] }]
-    }),
+  const lacking = results.filter((result) =>
+    isUsedUp ? open.get(textOf(result))?.shift() === undefined : !open.has(textOf(result)),
   )
-}
-
-/** The pairs of lines whose message differs in exactly one field. `entries` has those of each monitor in their order. */
-const contradictionsIn = (entries: readonly Entry[]): readonly Contradiction[] => {
-  const steps = entries.filter(isStep)
-  const asked = steps.flatMap(askedIn)
-  const sent = entries.flatMap((entry) =>
-    !isStep(entry) && !isGap(entry) && entry.action === 'Send'
-      ? [asSent({ entry, kind: kindOf(entry['op']), fields: entry })]
-      : [],
-  )
-  return [...contradictionsOf(asked, steps.flatMap(receivedIn)), ...contradictionsOf(asked.map(asSent), sent)]
+  const unmatched = [...Map.groupBy(lacking, textOf).values()]
+  if (unmatched.length > UNMATCHED_MAX) return []
+  const left = [...open.values()].flatMap((equal) => equal.slice(0, isUsedUp ? undefined : 1))
+  return unmatched.flatMap(([result]) => {
+    if (result === undefined) return []
+    const twins = isUsedUp ? results.filter((one) => one !== result && textOf(one) === textOf(result)) : []
+    return left
+      .filter(({ subject }) => subject === result.subject)
+      .toSorted((a, b) => distance(a.entry, result.entry) - distance(b.entry, result.entry))
+      .flatMap((cause): readonly Contradiction[] => {
+        const [field, ...more] = differingFields(cause, result)
+        return field === undefined || more.length > 0
+          ? []
+          : [{ field, cause, results: [result, ...twins.slice(0, SHOWN_MAX)] }]
+      })
+      .slice(0, SHOWN_MAX)
+  })
 }
 
 export interface Refusal {
@@ -88,27 +60,39 @@ export interface Refusal {
   readonly reason: string
 }
 
-/** Several lost messages may resemble the one that was received. */
-const CAUSES_MAX = 3
-
-/** `refusal`, after the lines that disagree about a message, if there are any. */
-export const explained = (
-  refusal: Refusal,
-  entries: readonly Entry[],
-  originOf: (entry: Entry) => string | undefined,
-): Refusal => {
-  const all = contradictionsIn(entries)
-  const own = all.filter(({ cause }) => cause[0] === refusal.at)
-  const shown = own.length > 0 ? own.slice(0, 1) : all.filter(({ result }) => result[0] === all[0]?.result[0])
-  const place = (entry: Entry): string => originOf(entry) ?? `mon.${entry.node}`
-  const texts = shown
-    .slice(0, CAUSES_MAX)
-    .map(
-      ({ kind, field, cause: [sender, sent], result: [receiver, got] }) =>
-        `${place(sender)} sends ${kind} with ${field} = ${JSON.stringify(sent)}, but ${place(receiver)} has ${JSON.stringify(got)}`,
-    )
+/** `refusal`, after the lines that disagree, if there are any. `entries` has those of each monitor together, in their order. */
+export const explained = (refusal: Refusal, entries: readonly Entry[], originOf: OriginOf): Refusal => {
+  const positions = new Map(entries.map((entry, at) => [entry, at]))
+  const distance = (a: Entry, b: Entry): number =>
+    a.node === b.node ? Math.abs((positions.get(a) ?? 0) - (positions.get(b) ?? 0)) : entries.length
+  const all = relationsIn(entries).flatMap((relation) => contradictionsOf(relation, distance))
+  const own = all.filter(({ cause, results }) =>
+    [cause, ...results].some(({ entry }) => entry === refusal.at),
+  )
+  const shown = [...new Set([...own, ...all])].slice(0, SHOWN_MAX)
+  const place = ({ entry }: Statement): string => originOf(entry) ?? `mon.${entry.node}`
+  const texts = shown.map(({ field, cause, results }) => {
+    const [expected, found] = [cause, results[0]].map(({ fields }) => JSON.stringify(fields[field]) ?? 'none')
+    return `${place(cause)} has ${cause.subject.replace(/ #.*/, '')} with ${field} = ${expected}, but ${results.map(place).join(' or ')} has ${found}`
+  })
   return {
-    at: own.length > 0 ? refusal.at : (shown[0]?.result[0] ?? refusal.at),
+    at: own.length > 0 ? refusal.at : (shown[0]?.results[0].entry ?? refusal.at),
     reason: [...texts, refusal.reason].join('\n'),
   }
+}
+
+/** The explained refusal of `line`, for which TLC has given the reason `text`. */
+export const explainedJudgement = (
+  line: Entry,
+  text: string,
+  entries: readonly Entry[],
+  originOf: OriginOf,
+): Refusal => {
+  const numbers = 'numbers' in line ? ` ${JSON.stringify(line.numbers)}` : ''
+  const reason = `${originOf(line) ?? 'a gap'}: mon.${line.node}, ${line.action}${numbers}: ${text}`
+  return explained(
+    { at: line, reason: [...misplacedLines(line, text, entries, originOf), reason].join('\n') },
+    entries,
+    originOf,
+  )
 }

@@ -5,13 +5,20 @@ const MARKER = 'DIFFERING '
 
 /** The names that fields of the specification have in a trace. */
 const TRACE_NAMES: Readonly<Record<string, string>> = { first: 'firstCommitted', last: 'lastCommitted' }
+const WRITE_NAMES: Readonly<Record<string, string>> = {
+  numbers: 'keys',
+  values: 'keys',
+  lastCommitted: 'last_committed',
+  acceptedPn: 'accepted_pn',
+  pendingPn: 'pending_pn',
+}
 
 type Side = TlaValue | undefined
 
 /** The kind of an output, such as COLLECT. */
 const kindOf = (value: Side): string | undefined => {
   const kind = value?._tag === 'Record' ? (value.fields.get('op') ?? value.fields.get('kind')) : undefined
-  return kind?._tag === 'String' ? kind.value : undefined
+  return kind?._tag === 'String' ? kind.value.replace(/^put$/, 'write') : undefined
 }
 
 const textOf = (value: Side): string => (value === undefined ? 'nothing' : formatValue(value))
@@ -19,9 +26,10 @@ const textOf = (value: Side): string => (value === undefined ? 'nothing' : forma
 const differences = (path: readonly string[], ours: Side, theirs: Side): readonly string[] => {
   if (textOf(ours) === textOf(theirs)) return []
   const isSameKind = kindOf(ours) === kindOf(theirs)
+  const names = path[0]?.endsWith('(write)') === true ? WRITE_NAMES : TRACE_NAMES
   if (ours?._tag === 'Record' && theirs?._tag === 'Record' && isSameKind)
     return [...new Set([...ours.fields.keys(), ...theirs.fields.keys()])].flatMap((name) =>
-      differences([...path, TRACE_NAMES[name] ?? name], ours.fields.get(name), theirs.fields.get(name)),
+      differences([...path, names[name] ?? name], ours.fields.get(name), theirs.fields.get(name)),
     )
   if (ours?._tag === 'Sequence' && theirs?._tag === 'Sequence' && path.length === 0) {
     // After a missing output all others differ, so only the first is named.
@@ -31,7 +39,10 @@ const differences = (path: readonly string[], ours: Side, theirs: Side): readonl
     return differences([`output ${at + 1}${name}`], ours.items[at], theirs.items[at])
   }
   const [our, their] = [ours, theirs].map((side) => (isSameKind ? undefined : kindOf(side)) ?? textOf(side))
-  return [`${path.length === 0 ? '' : `${path.join('.')} = `}${our ?? ''}, but the trace has ${their ?? ''}`]
+  const field = isSameKind || ours === undefined || theirs === undefined ? path : [...path, 'kind']
+  return [
+    `${field.length === 0 ? '' : `${field.join('.')} = `}${our ?? ''}, but the trace has ${their ?? ''}`,
+  ]
 }
 
 /** Returns the reason for a refusal with each field that differs, and both of its values. */

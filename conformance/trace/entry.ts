@@ -16,6 +16,7 @@ export type Streams = ReadonlyMap<string, AsyncIterable<Entry> | Iterable<Entry>
 
 export const isStep = (entry: Entry): entry is TraceLine => 'machine' in entry
 export const isGap = (entry: Entry): entry is Gap => entry.action === 'Gap'
+export const isEffect = (entry: Entry): entry is EffectLine => !isStep(entry) && !isGap(entry)
 
 /** An entry depends on one of another monitor that has not been taken. */
 export interface Wait {

@@ -3,8 +3,9 @@
  * npm runs this script when the package is packed or installed from git; the latter runs it twice.
  */
 import { execFileSync } from 'node:child_process'
-import { existsSync, readdirSync, statSync, writeFileSync } from 'node:fs'
+import { existsSync, readdirSync, realpathSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { copyPackedFiles } from '../package/pack.mjs'
 import { writeCommit } from './commit.mjs'
 
 /** What a result is made of, the script that makes it, and the file that tells when it was made. */
@@ -46,3 +47,11 @@ for (const part of [PROGRAMS, TYPES])
   }
 // A commit changes no file, so the programs may be older than it.
 writeCommit()
+// For an install from git, npm makes a temporary clone in its cache. The pages of a user's checkout must stay as they are.
+const { npm_config_cache: cache } = process.env
+if (
+  cache !== undefined &&
+  existsSync(cache) &&
+  process.cwd().startsWith(join(realpathSync(cache), '_cacache/'))
+)
+  copyPackedFiles('.')

@@ -77,24 +77,27 @@ const npmPack = (directory, ...args) => {
   return packed
 }
 
+/** Copies the files of the package into `directory`, which may be the current one, without dead links in its pages. */
+export const copyPackedFiles = (directory) => {
+  const paths = npmPack('.', '--dry-run').files.map(({ path }) => path)
+  const isPacked = (file) => paths.some((path) => `${path}/`.startsWith(file.replace(/\/?$/, '/')))
+  const repository = addressFields(origin())?.homepage.replace(/#.*/, '')
+  for (const path of paths) {
+    const target = resolve(directory, path)
+    mkdirSync(dirname(target), { recursive: true })
+    if (path.endsWith('.md'))
+      writeFileSync(target, withLivingLinks(readFileSync(path, 'utf8'), path, isPacked, repository))
+    else if (target !== resolve(path)) copyFileSync(path, target)
+  }
+}
+
 const pack = () => {
   execFileSync(process.execPath, ['tools/build/prepare.mjs'], { stdio: 'inherit' })
   const fields = addressFields(origin())
   // A copy, so that this checkout's package.json stays as it is.
   const copy = mkdtempSync(join(tmpdir(), 'monclave-package-'))
   try {
-    const paths = npmPack('.', '--dry-run').files.map(({ path }) => path)
-    const isPacked = (file) => paths.some((path) => `${path}/`.startsWith(file.replace(/\/?$/, '/')))
-    const repository = fields?.homepage.replace(/#.*/, '')
-    for (const path of paths) {
-      mkdirSync(join(copy, dirname(path)), { recursive: true })
-      if (!path.endsWith('.md')) copyFileSync(path, join(copy, path))
-      else
-        writeFileSync(
-          join(copy, path),
-          withLivingLinks(readFileSync(path, 'utf8'), path, isPacked, repository),
-        )
-    }
+    copyPackedFiles(copy)
     const source = JSON.parse(readFileSync('package.json', 'utf8'))
     // What serves to build the package has no use in it, and npm warns of scripts.
     const {

@@ -40,7 +40,7 @@ const outputText = ({ kind, epoch, to, quorum, scores }: Fields): Tla =>
   tlaRecord({
     kind: tlaString(kind),
     epoch: Number(epoch),
-    ...(kind !== 'write' && { to: Number(to), quorum: tlaSet(quorum), scores: scoresText(scores) }),
+    ...(kind !== 'write' && { to: Number(to ?? NONE), quorum: tlaSet(quorum), scores: scoresText(scores) }),
   })
 
 const messageKey = (from: unknown, to: unknown, kind: unknown, { epoch, quorum }: Fields): string =>

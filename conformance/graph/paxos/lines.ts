@@ -45,8 +45,11 @@ type Values = readonly (readonly [number, string])[]
 
 const indexIn = (indexes: Indexes, rank: unknown): number =>
   rank === null ? NO_RANK : (indexes[Number(rank)] ?? NO_RANK)
+/** A rank outside the monmap stays as it is, for the refusal to show, unless it would then mean a member. */
+const memberIn = (indexes: Indexes, rank: unknown): number =>
+  indexes[Number(rank)] ?? (indexes.includes(Number(rank)) ? NO_RANK : Number(rank))
 const setIn = (indexes: Indexes, ranks: unknown): Tla =>
-  tlaSet(items(ranks).map((rank) => indexIn(indexes, rank)))
+  tlaSet(items(ranks).map((rank) => memberIn(indexes, rank)))
 
 const lastOf = (fields: Fields): number => Number(fields['lastCommitted'])
 const isWriting = (state: Fields): boolean => String(state['mode']).startsWith('leader.writing')
@@ -62,8 +65,9 @@ const valuesOf = (message: Fields): Values =>
 const messageText = (op: unknown, to: number, message: Fields): Tla => {
   const { epoch, firstCommitted, lastCommitted, pn, uncommittedPn } = message
   const values = valuesOf(message)
+  // An output of an unknown kind lacks these fields, and TLC refuses it.
   const numbers = [epoch, to, firstCommitted, lastCommitted, pn, uncommittedPn, values[0]?.[0] ?? 0].map(
-    Number,
+    (field) => Number(field ?? -1),
   )
   return `Msg(${tlaString(op)}, ${numbers.join(', ')}, ${tlaTuple(values.map(([, value]) => tlaString(value)))})`
 }
@@ -121,7 +125,7 @@ const viewOf = (state: Fields, indexes: Indexes): SpecFields => {
     peers: tlaSet(
       items(state['peers'])
         .map(items)
-        .map(([rank, last]) => `<<${indexIn(indexes, rank)}, ${Number(last)}>>`),
+        .map(([rank, last]) => `<<${memberIn(indexes, rank)}, ${Number(last)}>>`),
     ),
     uncommitted: tlaRecord({ version: Number(uncommitted['version'] ?? 0), ...proposal(uncommitted) }),
     acceptedBy: setIn(indexes, state['acceptedBy']),

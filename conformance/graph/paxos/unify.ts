@@ -46,6 +46,7 @@ export interface Comparison {
 const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null
 
+/** The model's values are shown by their names in the trace. */
 const withDifference = (
   comparison: Comparison,
   path: string,
@@ -55,7 +56,7 @@ const withDifference = (
   ...comparison,
   problems: [
     ...comparison.problems,
-    `${path} is ${JSON.stringify(trace)}, the model has ${JSON.stringify(model)}`,
+    `${path} is ${JSON.stringify(trace)}, the model has ${JSON.stringify(model, (_, value: unknown) => (isName(value) ? (comparison.names.traceOf.get(value) ?? 'a new value') : value))}`,
   ],
 })
 

@@ -42,6 +42,23 @@ export const parseServedAddress = (text: string, token: string): E.Either<string
 export const pageUrl = (address: string, token: string): string =>
   `http://${address}/${token === '' ? '' : `?token=${encodeURIComponent(token)}`}`
 
+export const printWatchAddress = ({ host, port }: WatchAddress): string =>
+  `${isIP(host) === 6 ? `[${host}]` : host}:${port}`
+
+/**
+ * Where a reader of this monitor's page finds that of a peer, which listens at `page`; undefined if it has none that the reader can reach.
+ * All three addresses are IP:PORT.
+ */
+export const peerPageUrl = (page: string, peer: string, own: string): string | undefined => {
+  const [listening, monitor, self] = [page, peer, own].map((text) =>
+    E.getOrElseW(() => undefined)(parseWatchAddress(text)),
+  )
+  if (listening === undefined || monitor === undefined) return undefined
+  if (isLoopback(listening.host) && !isLoopback(monitor.host) && monitor.host !== self?.host) return undefined
+  const host = ['0.0.0.0', '::'].includes(listening.host) ? monitor.host : listening.host
+  return pageUrl(printWatchAddress({ host, port: listening.port }), '')
+}
+
 /**
  * Whether a request for this host may be served without a token. The check prevents DNS rebinding: another site could point its own host
  * name at this machine, and its page could read the responses in the browser of a local user.

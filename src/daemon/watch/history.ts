@@ -15,7 +15,7 @@ import { PAXOS_OP } from '#ceph/message/mon-paxos.ts'
 import type { MonitorEvent } from '#monitor/core/event.ts'
 import type { MonitorState } from '#monitor/core/state.ts'
 import { instantOf } from '#monitor/core/steady-clock.ts'
-import { roundLengthMs } from '#monitor/detection/heartbeat/round.ts'
+import { hasPeers, roundLengthMs } from '#monitor/detection/heartbeat/round.ts'
 import { SERVICE_ORDER } from '#service/contract.ts'
 import { levelLabelOf } from '#service/log/level.ts'
 import { ELECTIONS_MAX, mergeElections, PROPOSALS_MAX } from './merge-reports.ts'
@@ -30,6 +30,9 @@ const CHANNEL = 'cluster'
 const HANG_MS_MIN = 1000
 /** A monitor that leaves its quorum this soon after a hang has in effect left it when the hang began. Ceph's timers take 10 s. */
 const HANG_NOTICED_MS = 12_000
+
+/** After a hang, a monitor needs up to this long to learn from its peers that its quorum has ended. */
+const WAKING_MS = 2000
 
 const GAP_TEXT = '… this monitor may have missed lines here; `ceph log last` has them'
 
@@ -47,6 +50,7 @@ type QuorumLossCause = Pick<Election, 'why' | 'isHearsay'>
 
 interface Departure extends QuorumLossCause, Instant {
   readonly isSinceStart: boolean
+  readonly leftEpoch: number | undefined
 }
 
 interface Instant {
@@ -102,10 +106,20 @@ export class History {
     this.elections = mergeElections([this.elections, elections]).toReversed()
   }
 
+  /** Whether the monitor has just hung, so that the others may have ended its quorum without its knowledge. */
+  isWaking(state: MonitorState, awakeMs: number): boolean {
+    return this.isOverdue(state, awakeMs) || awakeMs - (this.hang?.endMs ?? -Infinity) < WAKING_MS
+  }
+
+  /** A monitor without peers has no heartbeats, and so may rest for longer. */
+  private isOverdue(state: MonitorState, awakeMs: number): boolean {
+    const quietMs = roundLengthMs(state, state.peers.roundsLeft) + HANG_MS_MIN
+    return hasPeers(state) && awakeMs - (this.lastStep?.sinceMs ?? awakeMs) > quietMs
+  }
+
   private recordHang({ before, event }: Step): void {
     const { lastStep } = this
-    const quietMs = roundLengthMs(before, before.peers.roundsLeft) + HANG_MS_MIN
-    if (lastStep !== undefined && event.awakeMs - lastStep.sinceMs > quietMs)
+    if (lastStep !== undefined && this.isOverdue(before, event.awakeMs))
       this.hang = { start: lastStep, endMs: event.awakeMs }
     this.lastStep = { sinceMs: event.awakeMs, atMs: event.now }
   }
@@ -116,6 +130,7 @@ export class History {
       why: `mon.${after.config.name} has started`,
       isHearsay: false,
       isSinceStart: true,
+      leftEpoch: undefined,
       sinceMs: event.awakeMs,
       atMs: event.now,
     }
@@ -123,8 +138,10 @@ export class History {
     if (before.quorum.ranks.length > 0) {
       const { hang } = this
       const hasHung = hang !== undefined && event.awakeMs - hang.endMs < HANG_NOTICED_MS
-      const left = hasHung ? hang.start : { sinceMs: event.awakeMs, atMs: event.now }
-      this.lastDeparture = { ...quorumLossCause(step), isSinceStart: false, ...left }
+      const left = hasHung
+        ? { why: `mon.${after.config.name} has hung`, isHearsay: false, ...hang.start }
+        : { ...quorumLossCause(step), sinceMs: event.awakeMs, atMs: event.now }
+      this.lastDeparture = { ...left, isSinceStart: false, leftEpoch: before.quorum.epoch }
     }
     this.hang = undefined
     const { ranks, epoch, leader } = after.quorum

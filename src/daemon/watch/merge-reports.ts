@@ -20,8 +20,9 @@ const groupByNumber = <A>(
 }
 
 /**
- * Merges the reports of each election. The cause is that of the monitor that observed one first. The shortest outage is used, because the
- * cluster had no quorum only while no monitor was in one. But a monitor that has started meanwhile has seen only the end of it.
+ * Merges the reports of each election. The cause is that of the monitor that observed one first, unless that monitor has missed a quorum
+ * since. The shortest outage is used, because the cluster had no quorum only while no monitor was in one. But a monitor that has started
+ * meanwhile has seen only the end of it.
  */
 export const mergeElections = (reports: readonly (readonly Election[])[]): readonly Election[] =>
   groupByNumber(reports, ({ epoch }) => epoch)
@@ -30,7 +31,13 @@ export const mergeElections = (reports: readonly (readonly Election[])[]): reado
       const longestFirst = group.toSorted((a, b) => b.tookMs - a.tookMs)
       const [longest = group[0]] = longestFirst
       const { tookMs, isSinceStart } = longestFirst.findLast((one) => one.isSinceStart !== true) ?? longest
-      return { ...(longestFirst.find(({ isHearsay }) => !isHearsay) ?? longest), tookMs, isSinceStart }
+      const lastEpoch = Math.max(...group.map(({ leftEpoch = 0 }) => leftEpoch))
+      const informed = longestFirst.filter(({ leftEpoch = lastEpoch }) => leftEpoch === lastEpoch)
+      return {
+        ...(informed.find(({ isHearsay }) => !isHearsay) ?? informed[0] ?? longest),
+        tookMs,
+        isSinceStart,
+      }
     })
 
 /** Merges the reports of each proposal, preferring the leader's report. */

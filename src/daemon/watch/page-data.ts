@@ -72,6 +72,8 @@ export type LinkState = 'up' | 'down' | 'unknown'
 export interface MonitorView {
   readonly name: string
   readonly address: string
+  /** The address of a peer's status page, without a token; null if none is known that the reader can reach. */
+  readonly pageUrl: string | null
   readonly host: string
   readonly version: string
   readonly role: 'leader' | 'peon' | 'outside'
@@ -100,11 +102,15 @@ export interface View {
   readonly lastCommitted: number
   /** Null while this monitor is in a quorum. */
   readonly outage: Outage | null
-  /** Null while the health cannot be read, and during an outage. */
+  /** Null while the health cannot be read, during an outage, and just after the monitor has hung. */
   readonly health: {
     readonly status: string
-    /** The codes of the muted checks. */
-    readonly muted: readonly string[]
+    /** `untilMs` is null for a mute that does not expire. */
+    readonly muted: readonly {
+      readonly code: string
+      readonly text: string
+      readonly untilMs: number | null
+    }[]
     readonly checks: readonly { readonly code: string; readonly severity: string; readonly text: string }[]
   } | null
   readonly elections: readonly Election[]

@@ -47,6 +47,8 @@ const UNPOLLED_PEER: Peer = { report: undefined, lastReplyMs: -Infinity, pending
 
 export class PeerPoller {
   readonly history = new History()
+  /** Where this monitor's status page listens, as IP:PORT. */
+  page: string | undefined
   private readonly options: PeerPollerOptions
   private readonly peers = new Map<string, Peer>()
   private nextTid = 1n
@@ -118,7 +120,7 @@ export class PeerPoller {
       return true
     }
     if (message._tag !== 'MCommand' || message.cmd.join('') !== REPORT_REQUEST) return false
-    const data = Buffer.from(JSON.stringify(peerReportOf(state, this.history)))
+    const data = Buffer.from(JSON.stringify(peerReportOf(state, this.history, this.page)))
     const reply = { _tag: 'MCommandReply', result: 0, text: '', data } as const
     this.options.send({ _tag: 'Send', connection, message: reply, tid })
     return true

@@ -18,6 +18,8 @@ const PeerReport = t.readonly(
   t.type({
     version: t.string,
     phase: t.string,
+    /** Where its status page listens, as IP:PORT; undefined if it has none. */
+    page: t.union([t.string, t.undefined]),
     /** Outside a quorum, `members` is empty and `epoch` is the latest election epoch. */
     quorum: t.readonly(
       t.type({ epoch: t.number, sinceMs: t.number, leader: t.string, members: t.readonlyArray(t.string) }),
@@ -43,11 +45,16 @@ export const parsePeerReport = (data: Buffer): PeerReport | undefined => {
   return E.isRight(report) ? report.right : undefined
 }
 
-export const peerReportOf = (state: MonitorState, { elections, proposals }: History): PeerReport => {
+export const peerReportOf = (
+  state: MonitorState,
+  { elections, proposals }: History,
+  page?: string,
+): PeerReport => {
   const { quorum, monmap, phase, paxos } = state
   return {
     version: ownMetadata(state).get('ceph_version_short') ?? '',
     phase,
+    page,
     quorum: {
       epoch: state.election.epoch,
       sinceMs: elections.find(({ epoch }) => epoch === state.election.epoch)?.atMs ?? 0,

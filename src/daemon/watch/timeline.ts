@@ -18,6 +18,8 @@ export const Election = t.readonly(
     tookMs: t.number,
     /** True if `tookMs` counts from the monitor's start, so that the outage may have been longer. Earlier versions omit it. */
     isSinceStart: t.union([t.boolean, t.undefined]),
+    /** The epoch of the quorum whose end `why` explains; undefined after a start. Earlier versions omit it. */
+    leftEpoch: t.union([t.number, t.undefined]),
   }),
 )
 

@@ -2,16 +2,18 @@
  * Builds the data of the status page: the quorum as its monitors see it, merged by the monitor that serves the page. Connectivity
  * between monitors is taken from their own reports, and is shown as unknown if there is no report.
  */
-import { byNumber, sortedEntries } from '#base/ordered.ts'
+import { byBytes, byNumber, sortedEntries } from '#base/ordered.ts'
 import { printAddr } from '#ceph/codec/type/entity-addr.ts'
 import { entityTypeName, printEntityName } from '#ceph/codec/type/entity-name.ts'
 import { healthStatusName } from '#ceph/codec/type/health.ts'
-import { addrsOfRank } from '#ceph/map/mon-map/rank.ts'
+import { msOfUtime } from '#ceph/codec/type/utime.ts'
+import { monOfRank } from '#ceph/map/mon-map/rank.ts'
 import type { MonitorState } from '#monitor/core/state.ts'
 import { isAway } from '#monitor/detection/peer/access.ts'
 import { whyPreVoteIsOff } from '#monitor/detection/peer/support.ts'
 import { overallHealth, type Health } from '#service/health/status.ts'
 import { claimToShow } from '#service/message/sender.ts'
+import { peerPageUrl } from './access.ts'
 import { buildClusterView } from './cluster-view.ts'
 import type { History } from './history.ts'
 import { medianCommitMs, mergeElections, mergeProposals } from './merge-reports.ts'
@@ -81,7 +83,10 @@ export const buildView = (input: ViewInput): View => {
     preVoteOff: whyPreVoteIsOff(state) ?? null,
     lastCommitted: Math.max(...allReports.map(({ committed }) => committed)),
     outage: isCurrent ? null : { sinceMs: leftAtMs, advice: adviceFor(state, quorum.members) },
-    health: health === undefined || !isCurrent ? null : healthView(health),
+    health:
+      health === undefined || !isCurrent || history.isWaking(state, clocks.awakeMs)
+        ? null
+        : healthView(health),
     elections: mergeElections(allReports.map(({ elections }) => elections)),
     proposals: mergeProposals(allReports.map(({ proposals }) => proposals)),
     lines: history.lines.toReversed(),
@@ -113,6 +118,12 @@ const newestQuorum = (
       own,
     )
 
+/** As IP:PORT; empty for a monitor that is not in the monmap. */
+const addressOf = ({ monmap }: MonitorState, rank: number): string => {
+  const [address] = monOfRank(monmap, rank)?.publicAddrs ?? []
+  return address === undefined ? '' : printAddr(address).replace(/^v[12]:|\/\d+$/g, '')
+}
+
 const monitorView = (
   { state, replies, clocks }: ViewInput,
   rank: number,
@@ -122,11 +133,13 @@ const monitorView = (
   const { monmap, services, peers, timecheck } = state
   const name = monmap.ranks[rank] ?? ''
   const metadata = services.monmap.metadata.get(rank)
-  const [address] = addrsOfRank(monmap, rank)
+  const address = addressOf(state, rank)
   const skew = timecheck.skews.get(rank)
   return {
     name,
-    address: address === undefined ? '' : printAddr(address).replace(/^v[12]:|\/\d+$/g, ''),
+    address,
+    pageUrl:
+      peerPageUrl(replies.get(name)?.report?.page ?? '', address, addressOf(state, state.rank)) ?? null,
     host: metadata?.get('hostname') ?? '',
     version: report?.version ?? metadata?.get('ceph_version_short') ?? '',
     role: !members.includes(name) ? 'outside' : name === leader ? 'leader' : 'peon',
@@ -177,7 +190,11 @@ const canReach = (
 
 const healthView = (health: Health): View['health'] => ({
   status: healthStatusName(overallHealth(health)),
-  muted: [...health.mutes.keys()].sort(),
+  muted: sortedEntries(health.mutes, byBytes).map(([code, { summary, ttl }]) => ({
+    code,
+    text: health.checks.get(code)?.summary ?? summary,
+    untilMs: msOfUtime(ttl) || null,
+  })),
   checks: [...health.checks]
     .filter(([code]) => !health.mutes.has(code))
     .map(([code, { severity, summary }]) => ({ code, severity: healthStatusName(severity), text: summary })),

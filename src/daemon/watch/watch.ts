@@ -15,7 +15,7 @@ import type { MonitorState } from '#monitor/core/state.ts'
 import { isAway } from '#monitor/detection/peer/access.ts'
 import { gatherHealth } from '#service/health/gather.ts'
 import type { Health } from '#service/health/status.ts'
-import { parseServedAddress, type WatchAddress } from './access.ts'
+import { parseServedAddress, printWatchAddress, type WatchAddress } from './access.ts'
 import type { Step } from './history.ts'
 import { listenHttp, type Document, type HttpServer, type StreamEvent } from './http.ts'
 import { LongSteps, type StepClocks } from './long-steps.ts'
@@ -128,6 +128,7 @@ export class Watch {
         },
         (listening) => {
           this.server = listening
+          this.options.poller.page = printWatchAddress({ ...address, port: listening.port })
           return this
         },
       ),

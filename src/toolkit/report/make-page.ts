@@ -70,7 +70,7 @@ const withoutUnchangedRole = (before: string, mode: string): string => {
 }
 
 /** Returns a short summary of what a line changed: mode, epoch, committed version. */
-const changeSummaryOf = ({ machine, action, before, after }: TraceLine): string => {
+const changeSummaryOf = ({ machine, action, args, before, after }: TraceLine): string => {
   const describeChange = (name: string, text: (value: string) => string): readonly string[] => {
     const [was, is] = [String(before[name]), String(after[name])]
     return was === is || !(name in after) ? [] : [text(is)]
@@ -78,6 +78,9 @@ const changeSummaryOf = ({ machine, action, before, after }: TraceLine): string 
   const proposed = Number(before['lastCommitted']) + 1
   return [
     ...(machine === 'paxos' && action === 'Restart' ? ['of Paxos only'] : []),
+    ...(action === 'Lose' && 'from' in args
+      ? [`${String(args['op'] ?? args['kind'])} from mon.${String(args['from'])}`]
+      : []),
     ...(PROPOSAL_ACTIONS.has(action) && !Number.isNaN(proposed) ? [`for v${proposed}`] : []),
     ...describeChange('mode', (mode) => withoutUnchangedRole(String(before['mode']), mode)),
     ...describeChange('epoch', (epoch) => `epoch ${epoch}`),
@@ -113,7 +116,7 @@ const buildEventColumns = (
     const end = isLastBeforeRestart ? 'down' : isLast ? 'trace ends' : undefined
     const note = [
       changeSummaryOf(line),
-      isLastBeforeRestart ? 'then the process stops' : isLast ? 'then its trace ends' : '',
+      isLastBeforeRestart ? 'then it stops' : isLast ? 'then its trace ends' : '',
     ]
     columns.monitor.push(monitor)
     columns.action.push(actions.indexOf(`${line.machine} ${line.action}`))

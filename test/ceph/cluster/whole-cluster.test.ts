@@ -3,7 +3,7 @@
  * the command.
  */
 import assert from 'node:assert/strict'
-import { execFileSync, spawn, type ChildProcess } from 'node:child_process'
+import { execFileSync, spawn, spawnSync, type ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -87,8 +87,14 @@ describe('a whole cluster that one command starts', function () {
     await start([])
     assert.equal(rados('get', 'object', '-'), readFileSync(conf(), 'utf8'))
     assert.equal(file(), 'hello')
-    process.kill(Number(readFileSync(join(directory, 'cluster', 'osd.2.pid'), 'utf8')), 'SIGABRT')
-    await until(() => said.includes('osd.2 has exited'), 'the report', END_MS_MAX)
+    const pid = readFileSync(join(directory, 'cluster', 'osd.2.pid'), 'utf8').trim()
+    process.kill(Number(pid), 'SIGABRT')
+    await until(() => said.includes('osd.2 has exited'), 'the report', END_MS_MAX).catch((cause: unknown) => {
+      const threads = spawnSync('ps', ['-L', '-o', 'stat,wchan:32,comm', '-p', pid], { encoding: 'utf8' })
+      throw new Error(`no report; the OSD's threads:\n${threads.stdout}\nthe launcher has said:\n${said}`, {
+        cause,
+      })
+    })
     // The report begins with the errors that the OSD has logged just before its crash, if there are any.
     assert.match(said, /osd\.2 has exited \(SIGABRT\); from .*:\n(?: .* -1 .*\n){0,2} .*Caught signal/)
     assert.match(rados('ls'), /^object$/m)

@@ -75,13 +75,30 @@ describe('the status page of a monitor', () => {
     const osd = page.locator('#osds details', { hasText: 'h1' }).locator('li', { hasText: 'osd.0' }).last()
     await osd.getByText('down, in').waitFor({ timeout: CHANGE_MS_MAX })
     await page.getByText('0 of 1 up, 1 in').first().waitFor()
-    await page.locator('header').getByText('Down: osd.0').waitFor()
+    await page.locator('header').getByText('Down: osd.0 on h1').waitFor()
+    await page.locator('header').getByRole('link', { name: 'osd.0' }).click()
+    assert.match(await page.locator('#osds :target').innerText(), /^osd\.0/)
     assert.match(await page.locator('#osd-summary').innerText(), /^OSDs\s+0 of 1 up/)
     const proposal = page.locator('#proposals tr', { hasText: 'osdmap' }).first()
     await proposal.getByRole('img', { name: /disk \d.*, peers \d/ }).waitFor({ timeout: CHANGE_MS_MAX })
     const rows = await page.locator('#monitors tr').allInnerTexts()
     for (const row of rows) assert.match(row, /\d ms/)
     assert.deepEqual(await barriers(page), [])
+    await page.close()
+  })
+
+  it('keeps a selection in the log when a line arrives, and shows a mute with its text and end', async () => {
+    const page = await browser!.newPage({ viewport: DESK })
+    await page.goto(PAGE)
+    cluster!.ok(['log', 'selected line'])
+    await page.locator('#lines td', { hasText: 'selected line' }).selectText()
+    cluster!.ok(['log', 'next line'])
+    await page.locator('#lines td', { hasText: 'next line' }).waitFor()
+    assert.equal(await page.evaluate('getSelection().toString()'), '[INF] selected line')
+    cluster!.ok(['osd', 'pause'])
+    await page.locator('#health', { hasText: 'pauserd,pausewr' }).waitFor()
+    cluster!.ok(['health', 'mute', 'OSDMAP_FLAGS', '1h'])
+    await page.locator('#health', { hasText: /muted: OSDMAP_FLAGS until .*\d: pauserd,pausewr/ }).waitFor()
     await page.close()
   })
 
@@ -138,7 +155,7 @@ describe('the status page of a monitor', () => {
 })
 
 describe('the status pages on both sides of a partition', () => {
-  it('show who leads, and that the former leader knows no health until the links are mended', async function () {
+  it('show who leads, and that the former leader knows no health until the links are mended, and link to each other', async function () {
     if (!haveCeph() || !haveBrowser()) this.skip()
     const names = ['a', 'b', 'c']
     const pagePorts = names.flatMap((name, i) => [
@@ -163,6 +180,12 @@ describe('the status pages on both sides of a partition', () => {
       assert.match(await minority.locator('header').innerText(), /^No quorum[^]*Health is unknown since/)
       links.mend()
       await minority.locator('#health', { hasText: 'HEALTH_' }).waitFor()
+      cluster.kill('a')
+      await minority
+        .getByRole('alert')
+        .getByRole('link', { name: `mon.c at 127.0.0.1:${PAGE_PORT + 2}` })
+        .click()
+      await minority.getByText('Reported by Monclave’s mon.c').waitFor()
     } finally {
       await browser.close()
       links.close()

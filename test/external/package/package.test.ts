@@ -43,6 +43,19 @@ const emptyProject = (directory: string): string => {
   return directory
 }
 
+const deadLinks = (project: string): readonly string[] => {
+  const place = join(project, 'node_modules/monclave')
+  const links = readdirSync(place, { recursive: true, encoding: 'utf8' })
+    .filter((page) => page.endsWith('.md'))
+    .flatMap((page) =>
+      [...readFileSync(join(place, page), 'utf8').matchAll(/\]\(([^)#\s]+)/g)].flatMap(([, path = '']) =>
+        path.includes(':') ? [] : join(dirname(page), path),
+      ),
+    )
+  assert.ok(links.length > 0)
+  return links.filter((path) => !existsSync(join(place, path)))
+}
+
 /** What the examples of docs/library.md print, in their order. */
 const EXAMPLE_OUTPUTS = [
   /ceph\.conf \[v2:127\.0\.0\.1:.*\npool 'rbd' created\n$/,
@@ -96,6 +109,7 @@ describe('the package', function () {
     await run('git', [...git, 'add', '--all'])
     await run('git', [...git, 'commit', '--quiet', '--message', 'test'])
     await run('npm', [...INSTALL, '--allow-git=root', `git+${pathToFileURL(copy).href}`], { cwd: other, env })
+    assert.deepEqual(deadLinks(other), [])
     const filesOf = (place: string): readonly string[] =>
       readdirSync(join(place, 'node_modules/monclave'), { recursive: true }).map(String).sort()
     assert.deepEqual(filesOf(other), filesOf(project))
@@ -124,28 +138,7 @@ describe('the package', function () {
     )
   })
 
-  it('has all files to which its README and its pages link, except pictures and source files', () => {
-    const place = join(project, 'node_modules/monclave')
-    const pages = [
-      'README.md',
-      ...readdirSync(join(place, 'docs'), { recursive: true, encoding: 'utf8' }).map(
-        (name) => `docs/${name}`,
-      ),
-    ]
-    const links = pages
-      .filter((page) => page.endsWith('.md'))
-      .flatMap((page) =>
-        [...readFileSync(join(place, page), 'utf8').matchAll(/\]\(([^)#\s]+)/g)].flatMap(([, path = '']) =>
-          path.includes(':') ? [] : join(dirname(page), path),
-        ),
-      )
-    const dead = links.filter((path) => !existsSync(join(place, path)))
-    assert.ok(links.length > 0)
-    assert.deepEqual(
-      dead.filter((path) => !/^(src|spec)\/|\.png$/.test(path)),
-      [],
-    )
-  })
+  it('has all files to which its pages link', () => assert.deepEqual(deadLinks(project), []))
 
   it('runs a cluster that the stock ceph client can connect to', async function () {
     if ((await run('sh', ['-c', 'command -v ceph || true'])).stdout === '') this.skip()

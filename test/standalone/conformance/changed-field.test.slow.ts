@@ -1,13 +1,10 @@
-import assert from 'node:assert/strict'
-import { problemsOfRefusal } from './changed-field.ts'
+import { assertAllNamed, problemsWithoutTlc, randomChange, RUNS } from './changed-field.ts'
 
-const SEEDS = 40
+const SEEDS = 20
 
 it('the refusal of a trace with one changed field names that line, the field and both values, without TLC', async () => {
-  const results = await Array.fromAsync({ length: SEEDS }, (_, seed) => problemsOfRefusal(seed, false))
-  assert.deepEqual(
-    results.flatMap((problems) => problems ?? []),
-    [],
+  const changes = RUNS.flatMap((run) =>
+    Array.from({ length: SEEDS }, (_, seed) => randomChange(seed, run, /\.trace\./)),
   )
-  assert.ok(results.filter((problems) => problems !== undefined).length > SEEDS / 2)
+  assertAllNamed(await Array.fromAsync(changes, problemsWithoutTlc))
 }).timeout(120_000)

@@ -58,6 +58,7 @@ describe('a counterexample', () => {
         trace: live,
       })?.data
       assert.deepEqual([data?.actions[1]?.name, data?.messages.received], [action, [received]])
+      if (action === 'Lose') assert.equal(data?.notes.at(-1), 'propose from mon.0')
     }
   })
 

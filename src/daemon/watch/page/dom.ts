@@ -1,7 +1,7 @@
 /** Creates and updates elements. Text from the cluster becomes text on the page, never markup. */
 
 type Attributes = Readonly<Record<string, string | number>>
-type Child = Node | string
+export type Child = Node | string
 
 const filled = <E extends Element>(node: E, attributes: Attributes, children: readonly Child[]): E => {
   for (const [name, value] of Object.entries(attributes)) node.setAttribute(name, String(value))
@@ -20,13 +20,32 @@ export const svg = (tag: string, attributes: Attributes = {}, ...children: reado
 
 const shown = new Map<string, string>()
 
-/** Draws an element's content anew if `value` has changed. Otherwise it stays: the user may have selected it, or be listening to it. */
+/** Like `replaceChildren`, but children that are equal to new ones stay in place. */
+const updateChildren = (parent: Element, children: readonly Child[]): void => {
+  const old = new Set<ChildNode>(parent.childNodes)
+  const wanted = children.map((child) => {
+    const node = typeof child === 'string' ? new Text(child) : child
+    const equal = [...old].find((one) => one.isEqualNode(node))
+    if (equal !== undefined) old.delete(equal)
+    return equal ?? node
+  })
+  for (const node of old) node.remove()
+  for (const [at, node] of wanted.entries())
+    if (parent.childNodes[at] !== node) parent.insertBefore(node, parent.childNodes[at] ?? null)
+}
+
+/** Draws an element's content if `value` has changed. What is unchanged stays: the user may have selected it, or be listening to it. */
 export const whenChanged = (id: string, value: unknown, draw: () => readonly Child[]): void => {
   const key = JSON.stringify(value)
   if (shown.get(id) === key) return
   shown.set(id, key)
-  document.getElementById(id)?.replaceChildren(...draw())
+  const parent = document.getElementById(id)
+  if (parent !== null) updateChildren(parent, draw())
 }
+
+/** Puts `separator` between the items. */
+export const joined = (items: readonly (readonly Child[])[], separator: string): readonly Child[] =>
+  items.flatMap((item, at) => (at === 0 ? item : [separator, ...item]))
 
 export const setText = (id: string, text: string): void => whenChanged(id, text, () => [text])
 

@@ -1,6 +1,7 @@
 /** The top of the page: who leads, the health, what is broken, and what to do. Also marks the cards that may be outdated. */
-import type { OsdTree, View } from '../page-data.ts'
-import { html, setText, whenChanged } from './dom.ts'
+import type { MonitorView, OsdRow, OsdTree, View } from '../page-data.ts'
+import { type Child, html, joined, setText, whenChanged } from './dom.ts'
+import { treeIdOf } from './osds.ts'
 import { duration, headline, timeOf } from './words.ts'
 
 const HEALTH_CLASS: Readonly<Record<string, string>> = {
@@ -28,10 +29,8 @@ const markOld = (selector: string, sinceMs: number | undefined): void => {
     else card.removeAttribute('data-old')
 }
 
-const setBanner = (text: string): void => {
-  setText('lost', text)
-  document.getElementById('lost')?.toggleAttribute('hidden', text === '')
-}
+const showBanner = (isShown: boolean): void =>
+  void document.getElementById('lost')?.toggleAttribute('hidden', !isShown)
 
 const setAdvice = (advice: readonly string[]): void =>
   whenChanged('advice', advice, () =>
@@ -40,23 +39,54 @@ const setAdvice = (advice: readonly string[]): void =>
     ),
   )
 
-const brokenWords = ({ monitors }: View, tree: OsdTree | undefined): string => {
-  const outside = monitors.filter(({ role }) => role === 'outside').map(({ name }) => `mon.${name}`)
+/** The OSDs in a state, each with the bucket that it is in. */
+const placesOf = (
+  tree: OsdTree | undefined,
+  state: OsdRow['state'],
+): readonly (readonly [string, string])[] => {
   const buckets: string[] = []
   // By name, because an OSD may be in several buckets.
   const places = new Map<string, string>()
   for (const one of tree?.rows ?? []) {
     buckets.length = one.depth
     if (!('state' in one)) buckets.push(one.name)
-    else if (one.state === 'down' && !places.has(one.name))
-      places.set(one.name, [one.name, ...buckets.slice(-1)].join(' on '))
+    else if (one.state === state && !places.has(one.name)) places.set(one.name, buckets.at(-1) ?? '')
   }
-  const down = [...places.values()]
-  const more = down.length > NAMES_SHOWN_MAX ? ` and ${down.length - NAMES_SHOWN_MAX} more` : ''
-  return [
-    ...(outside.length === 0 ? [] : [`Out of quorum: ${outside.join(', ')}`]),
-    ...(down.length === 0 ? [] : [`Down: ${down.slice(0, NAMES_SHOWN_MAX).join(', ')}${more}`]),
-  ].join('. ')
+  return [...places]
+}
+
+const drawPlaces = (title: string, places: ReturnType<typeof placesOf>): readonly (readonly Child[])[] => {
+  const links = places
+    .slice(0, NAMES_SHOWN_MAX)
+    .map(([name, bucket]) => [html('a', { href: `#${treeIdOf(name)}` }, name), bucket && ` on ${bucket}`])
+  const more = places.length > NAMES_SHOWN_MAX ? ` and ${places.length - NAMES_SHOWN_MAX} more` : ''
+  return places.length === 0 ? [] : [[`${title}: `, ...joined(links, ', '), more]]
+}
+
+const showBroken = (monitors: View['monitors'], tree: OsdTree | undefined): void => {
+  const outside = monitors.filter(({ role }) => role === 'outside').map(({ name }) => `mon.${name}`)
+  const [down, destroyed] = [placesOf(tree, 'down'), placesOf(tree, 'destroyed')]
+  whenChanged('broken', [outside, down, destroyed], () =>
+    joined(
+      [
+        ...(outside.length === 0 ? [] : [[`Out of quorum: ${outside.join(', ')}`]]),
+        ...drawPlaces('Down', down),
+        ...drawPlaces('Destroyed', destroyed),
+      ],
+      '. ',
+    ),
+  )
+}
+
+const muteWords = ({ code, text, untilMs }: NonNullable<View['health']>['muted'][number]): string =>
+  `${code}${untilMs === null ? '' : ` until ${timeOf(untilMs)}`}${text && `: ${text}`}`
+
+/** This page's token is passed on only to a page of the same machine. */
+const pageLink = ({ name, pageUrl }: MonitorView): readonly (readonly Child[])[] => {
+  if (pageUrl === null) return []
+  const { hostname, host } = new URL(pageUrl)
+  const href = pageUrl + (hostname === location.hostname ? location.search : '')
+  return [[html('a', { href }, `mon.${name} at ${host}`)]]
 }
 
 export const showHeader = (view: View, tree: OsdTree | undefined): void => {
@@ -67,10 +97,12 @@ export const showHeader = (view: View, tree: OsdTree | undefined): void => {
     whenChanged('health', health, () => [
       html('strong', { class: HEALTH_CLASS[health.status] ?? '' }, health.status),
       ...health.checks.map(({ text }, i) => `${i === 0 ? ': ' : '; '}${text}`),
-      health.muted.length === 0 ? '' : ` (muted: ${health.muted.join(' ')})`,
+      health.muted.length === 0 ? '' : ` (muted: ${health.muted.map(muteWords).join('; ')})`,
     ])
-  setText('broken', outage === null ? brokenWords(view, tree) : '')
-  setBanner('')
+  if (outage === null) showBroken(view.monitors, tree)
+  else setText('broken', '')
+  setText('lost', '')
+  showBanner(false)
   setAdvice(outage?.advice ?? [])
   setText(
     'teller',
@@ -82,15 +114,16 @@ export const showHeader = (view: View, tree: OsdTree | undefined): void => {
 /** Shows that the page gets no updates. `problem` follows the monitor's name. */
 export const showLost = (last: View | undefined, problem: string): void => {
   const who = last === undefined ? 'The monitor' : `mon.${last.self.name}`
-  const others = (last?.monitors ?? [])
-    .filter(({ name }) => name !== last?.self.name)
-    .map(({ name, address }) => `mon.${name} on ${address.slice(0, address.lastIndexOf(':'))}`)
+  const others = (last?.monitors ?? []).flatMap(pageLink)
   setHeadline(`${who} ${problem}`)
   showUnknownHealth(last?.outage?.sinceMs ?? last?.nowMs)
   setText('broken', '')
-  setBanner(
-    `${who} ${problem}. Try “ceph status”${others.length === 0 ? '' : `, or the page of ${others.join(' or ')}`}.`,
-  )
+  whenChanged('lost', [who, problem, last?.monitors], () => [
+    `${who} ${problem}. Try “ceph status”${others.length === 0 ? '' : ', or the page of '}`,
+    ...joined(others, ' or '),
+    '.',
+  ])
+  showBanner(true)
   setAdvice([])
   setText('teller', last === undefined ? '' : `Cluster ${last.fsid}.`)
   markOld('section', last?.outage?.sinceMs ?? last?.nowMs)

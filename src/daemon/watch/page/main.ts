@@ -9,6 +9,8 @@ import { showTables } from './tables.ts'
 /** The monitor sends a view every second. A hung process or a cut link causes no error, only silence. */
 const SILENCE_MS = 4000
 const RETRY_MS = 2000
+/** An ordinary election ends within this time, and is not shown as an outage. */
+const ELECTION_MS = 1000
 const STREAM = `/events${location.search}`
 const SILENT = 'does not reply'
 const REFUSALS: Readonly<Record<number, string>> = {
@@ -20,9 +22,23 @@ let last: View | undefined
 let tree: OsdTree | undefined
 let events: EventSource | undefined
 let timer: number | undefined
+/** Whether the page shows a working quorum. */
+let showsQuorum = false
+let outageTimer: number | undefined
 
 // The monitor that has served this script writes the events, from the same types.
 const dataOf = <A>({ data }: MessageEvent<string>): A => JSON.parse(data) as A
+
+const stopShowingQuorum = (): void => {
+  showsQuorum = false
+  clearTimeout(outageTimer)
+  outageTimer = undefined
+}
+
+const lose = (problem: string): void => {
+  stopShowingQuorum()
+  showLost(last, problem)
+}
 
 const disconnect = (): void => {
   clearTimeout(timer)
@@ -31,26 +47,33 @@ const disconnect = (): void => {
 
 const retryLater = (problem: string): void => {
   disconnect()
-  showLost(last, problem)
+  lose(problem)
   timer = setTimeout(connect, RETRY_MS)
 }
 
 const expectView = (): void => {
   clearTimeout(timer)
   timer = setTimeout(() => {
-    showLost(last, SILENT)
+    lose(SILENT)
     // A monitor that is only slow may still use this connection.
     timer = setTimeout(connect, SILENCE_MS)
   }, SILENCE_MS)
 }
 
-const show = (view: View): void => {
-  last = view
-  expectView()
+const draw = (view: View): void => {
+  stopShowingQuorum()
+  showsQuorum = view.outage === null
   showHeader(view, tree)
   setText('pre-vote', view.preVoteOff === null ? '' : `The pre-vote is off: ${view.preVoteOff}.`)
   showPicture(view)
   showTables(view)
+}
+
+const show = (view: View): void => {
+  last = view
+  expectView()
+  if (view.outage === null || !showsQuorum) draw(view)
+  else outageTimer ??= setTimeout(() => draw(last ?? view), ELECTION_MS)
 }
 
 /** An `EventSource` does not tell the status with which it was refused. */
@@ -82,7 +105,7 @@ const followVisibility = (): void => {
   if (!document.hidden) connect()
   else {
     disconnect()
-    showLost(last, 'is not watched while this tab is hidden')
+    lose('is not watched while this tab is hidden')
   }
 }
 

@@ -10,6 +10,8 @@ const countWords = ({ osds, up, in: inside }: Counts): string => {
 const osdWords = ({ state, isIn, reweight }: OsdRow): string =>
   `${state}, ${!isIn ? 'out' : reweight === 1 ? 'in' : `in by ${Math.round(100 * reweight)} %`}`
 
+export const treeIdOf = (name: string): string => `tree-${name}`
+
 const drawRow = (one: BucketRow | OsdRow): HTMLElement => {
   const [kind, words, isBad] =
     'counts' in one
@@ -38,17 +40,21 @@ const drawBranch = (one: BucketRow | OsdRow, below: HTMLElement): HTMLElement =>
 }
 
 const drawTree = ({ rows }: OsdTree): readonly Node[] => {
-  const top = document.createDocumentFragment()
+  const top = html('ul')
+  /** An OSD may be in several buckets; a link leads to the first. */
+  const named = new Set<string>()
   /** The lists of the buckets above a row, by depth. */
   const lists: ParentNode[] = [top]
   for (const [i, one] of rows.entries()) {
     lists.length = one.depth + 1
     const isBranch = (rows[i + 1]?.depth ?? 0) > one.depth
     const below = html('ul')
-    lists[one.depth]?.append(html('li', {}, isBranch ? drawBranch(one, below) : drawRow(one)))
+    const id = named.has(one.name) ? {} : { id: treeIdOf(one.name) }
+    named.add(one.name)
+    lists[one.depth]?.append(html('li', id, isBranch ? drawBranch(one, below) : drawRow(one)))
     if (isBranch) lists.push(below)
   }
-  return [top]
+  return [...top.children]
 }
 
 export const showOsds = (tree: OsdTree): void => {

@@ -19,6 +19,18 @@ interface Viewport {
   readonly height: number
 }
 
+/** In a narrow column the middle part is shortened, and the remark that a monitor stops is not. */
+const labelView = (name: string, note: string): HTMLElement => {
+  const [, changes = '', ending = ''] = /^(.*?) ?(then .*)?$/.exec(note) ?? []
+  return el(
+    'span',
+    { class: 'label' },
+    el('b', {}, name),
+    el('span', { class: 'changes' }, changes && ` ${changes}`),
+    ending && ` ${ending}`,
+  )
+}
+
 export class Chart {
   readonly element: HTMLElement
   private readonly trace: Trace
@@ -201,7 +213,7 @@ export class Chart {
         'aria-setsize': String(rows.count),
         'aria-label': label,
       },
-      el('span', { class: 'label' }, el('b', {}, name), note === '' ? '' : ` ${note}`),
+      labelView(name, note),
     )
     element.style.top = `${row * ROW_HEIGHT}px`
     element.addEventListener('click', () => this.choose(event))

@@ -23,6 +23,8 @@ interface Scene {
 const GAP = 8
 /** Length of an arrow whose other end is not shown. */
 const STUB_LENGTH = 26
+/** How far an arrow sags for each monitor that it passes. */
+const SAG = 9
 /** Length of an arrow's head, and half its width. */
 const [HEAD_LENGTH, HEAD_HALF_WIDTH] = [8, 3.5]
 
@@ -50,14 +52,35 @@ const drawBands = (scene: Scene): string => {
   return paths.svg
 }
 
-/** Adds an arrow from one point to another. */
-const addArrow = (paths: Paths, kind: string, x1: number, y1: number, x2: number, y2: number): void => {
-  const length = Math.hypot(x2 - x1, y2 - y1)
-  const [alongX, alongY] = [(x2 - x1) / length, (y2 - y1) / length]
+/** Adds an arrow from one point to another. Its middle sags by `sag`. */
+const addArrow = (
+  paths: Paths,
+  kind: string,
+  x1: number,
+  y1: number,
+  x2: number,
+  y2: number,
+  sag = 0,
+): void => {
+  const [controlX, controlY] = [(x1 + x2) / 2, (y1 + y2) / 2 + 2 * sag]
+  const length = Math.hypot(x2 - controlX, y2 - controlY)
+  const [alongX, alongY] = [(x2 - controlX) / length, (y2 - controlY) / length]
   const corner = (side: number): string =>
     `${(x2 - HEAD_LENGTH * alongX - side * alongY).toFixed(1)} ${(y2 - HEAD_LENGTH * alongY + side * alongX).toFixed(1)}`
-  paths.add(`message${kind}`, `M${x1} ${y1}L${x2} ${y2}`)
+  paths.add(`message${kind}`, `M${x1} ${y1}Q${controlX} ${controlY} ${x2} ${y2}`)
   paths.add(`head${kind}`, `M${x2} ${y2}L${corner(HEAD_HALF_WIDTH)}L${corner(-HEAD_HALF_WIDTH)}z`)
+}
+
+/** Adds a line below the label of its row, which ends in a cross before the receiver. */
+const addLoss = (paths: Paths, kind: string, start: number, y: number, end: number): void => {
+  const side = Math.sign(end - start)
+  const [x, below] = [end - side * STUB_LENGTH, y + ROW_HEIGHT / 2]
+  const size = 2 * HEAD_HALF_WIDTH
+  paths.add(`message lost${kind}`, `M${start} ${y}L${start + side * size} ${below}H${x}`)
+  paths.add(
+    `message${kind}`,
+    `M${x - size / 2} ${below - size / 2}l${size} ${size}m0 ${-size}l${-size} ${size}`,
+  )
 }
 
 /** Adds the arrow of a message, or its visible part. */
@@ -75,10 +98,15 @@ const addMessage = (
   if (receivedRow !== undefined) {
     const y = rowCentreOf(scene, receivedRow)
     if (sentRow === undefined) addArrow(paths, kind, end - side * STUB_LENGTH, y, end, y)
-    else addArrow(paths, kind, start, rowCentreOf(scene, sentRow), end, y)
+    else {
+      // Otherwise the arrows of one message to two monitors could lie on one line.
+      const passedCount = [...rows.monitors].filter((other) => (other - from) * (to - other) > 0).length
+      addArrow(paths, kind, start, rowCentreOf(scene, sentRow), end, y, passedCount * SAG)
+    }
   } else if (sentRow !== undefined) {
     const y = rowCentreOf(scene, sentRow)
-    addArrow(paths, `${received < 0 ? ' lost' : ''}${kind}`, start, y, start + side * STUB_LENGTH, y)
+    if (received < 0) addLoss(paths, kind, start, y, end)
+    else addArrow(paths, kind, start, y, start + side * STUB_LENGTH, y)
   }
 }
 

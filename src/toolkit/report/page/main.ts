@@ -79,7 +79,7 @@ const start = async (): Promise<void> => {
         'div',
         { class: 'tools' },
         filtersView(trace, (filter) => show(new Rows(trace, filter))),
-        searchView(trace, () => chosen, choose),
+        searchView(trace, () => ({ rows, chosen }), choose),
         status,
         ...(trace.data.transitions.length === 0 ? [] : coverageView(trace)),
         ...legendView(),

@@ -1,9 +1,10 @@
 /** Searches the events for a version, such as `12` or `v12`, a number such as `#12`, or for a part of an action's name or of its note. */
 import { el } from './dom.ts'
+import type { Rows } from './rows.ts'
 import type { Trace } from './trace.ts'
 
-/** Returns the first match after the event `from`; the search continues at the beginning. */
-const findNext = (trace: Trace, query: string, from: number): number | undefined => {
+/** Returns the first match that passes the filters after the event `from`; the search continues at the beginning. */
+const findNext = (trace: Trace, rows: Rows, query: string, from: number): number | undefined => {
   const version = /^v?(\d+)$/.exec(query)?.[1]
   const matches = (event: number): boolean => {
     if (query.startsWith('#')) return query === `#${trace.numberOf(event)}`
@@ -14,7 +15,7 @@ const findNext = (trace: Trace, query: string, from: number): number | undefined
   }
   for (let offset = 1; offset <= trace.eventCount; offset++) {
     const event = (from + offset) % trace.eventCount
-    if (matches(event)) return event
+    if (matches(event) && rows.rowOf(event) !== undefined) return event
   }
   return undefined
 }
@@ -22,7 +23,7 @@ const findNext = (trace: Trace, query: string, from: number): number | undefined
 /** Creates the search field. Enter selects the next match. */
 export const searchView = (
   trace: Trace,
-  chosen: () => number,
+  shown: () => { readonly rows: Rows; readonly chosen: number },
   choose: (event: number) => void,
 ): HTMLElement => {
   const label = 'Find a version, number or action'
@@ -30,8 +31,13 @@ export const searchView = (
   input.addEventListener('input', () => input.setCustomValidity(''))
   input.addEventListener('keydown', ({ key }) => {
     if (key !== 'Enter') return
-    const event = findNext(trace, input.value.trim().toLowerCase(), chosen())
-    input.setCustomValidity(event === undefined ? 'No event matches.' : '')
+    const { rows, chosen } = shown()
+    const event = findNext(trace, rows, input.value.trim().toLowerCase(), chosen)
+    input.setCustomValidity(
+      event === undefined
+        ? `No event ${rows.count < trace.eventCount ? 'that passes the filters ' : ''}matches.`
+        : '',
+    )
     if (event === undefined) input.reportValidity()
     else choose(event)
   })

@@ -30,10 +30,7 @@ export class SpecView {
     const crumbs = this.path.flatMap((definitionIndex, depth): readonly Child[] => {
       const name = this.definitions[definitionIndex]?.name ?? ''
       if (depth === this.path.length - 1) return [el('b', {}, name)]
-      const back = (): void => {
-        this.path = this.path.slice(0, depth + 1)
-        this.draw()
-      }
+      const back = (): void => this.navigate(this.path.slice(0, depth + 1))
       return [button(name, back, 'link'), ' › ']
     })
     this.element.replaceChildren(
@@ -56,13 +53,15 @@ export class SpecView {
       const definitionIndex = this.definitions.findIndex((one) => one.module === module && one.name === token)
       if (token.startsWith('\\*')) parts.push(el('span', { class: 'quiet' }, token))
       else if (definitionIndex < 0 || token === name) parts.push(token)
-      else parts.push(button(token, () => this.navigateTo(definitionIndex), 'link'))
+      else parts.push(button(token, () => this.navigate([...this.path, definitionIndex]), 'link'))
     }
     return [...parts, text.slice(end)]
   }
 
-  private navigateTo(definitionIndex: number): void {
-    this.path = [...this.path, definitionIndex]
+  /** The button that had the focus is gone afterwards, so the text gets it. */
+  private navigate(path: readonly number[]): void {
+    this.path = path
     this.draw()
+    this.element.querySelector('pre')?.focus()
   }
 }

@@ -100,7 +100,7 @@ export const legendView = (): readonly HTMLElement[] =>
     el(
       'p',
       {},
-      'An arrow connects the event that sent a message with the one that received it. A short dashed arrow is a message that was not received within the trace; a short solid arrow leads to an event that is filtered out or missing.',
+      'An arrow connects the event that sent a message with the one that received it. A dashed line that ends in a cross is a message that was not received within the trace; a short solid arrow leads to an event that is filtered out or missing.',
     ),
     el('h2', {}, 'Keys'),
     el(

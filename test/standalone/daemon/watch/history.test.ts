@@ -150,8 +150,20 @@ describe('the view of a monitor', () => {
 
   it('gives an outage its whole length, although a restarted monitor has seen only its end', () => {
     const election = { atMs: 0, epoch: 8, leader: 'a', members: ['a', 'c'], isHearsay: false }
-    const survivor = { ...election, why: 'mon.a refuses connections', tookMs: 66_000, isSinceStart: false }
-    const restarted = { ...election, why: 'mon.a has started', tookMs: 1500, isSinceStart: true }
+    const survivor = {
+      ...election,
+      why: 'mon.a refuses connections',
+      tookMs: 66_000,
+      isSinceStart: false,
+      leftEpoch: 6,
+    }
+    const restarted = {
+      ...election,
+      why: 'mon.a has started',
+      tookMs: 1500,
+      isSinceStart: true,
+      leftEpoch: undefined,
+    }
     assert.deepEqual(mergeElections([[restarted], [survivor]]), [survivor])
     assert.deepEqual(mergeElections([[survivor], [restarted]]), [survivor])
     assert.deepEqual(mergeElections([[restarted]]), [restarted])
@@ -174,8 +186,12 @@ describe('the view of a monitor', () => {
       quorum.until(() => quorum.isQuorum(0, ...hung))
       quorum.wait(5000)
       quorum.poller(1).poll()
-      const longestMs = Math.max(...quorum.view(1).elections.map(({ tookMs }) => tookMs))
-      assert.ok(longestMs > 38_000 && longestMs < 50_000, `${longestMs} ms`)
+      const [longest] = quorum.view(1).elections.toSorted((a, b) => b.tookMs - a.tookMs)
+      assert.ok(
+        longest !== undefined && longest.tookMs > 38_000 && longest.tookMs < 50_000,
+        `${longest?.tookMs} ms`,
+      )
+      assert.match(longest.why, /^mon\.[bc] /)
     })
 
   it('counts no outage while one peon hangs', () => {
@@ -190,11 +206,44 @@ describe('the view of a monitor', () => {
     assert.ok(rejoined !== undefined && rejoined.members.length === 3 && rejoined.tookMs < 2000)
   })
 
+  it('does not take the cause of an election from a monitor that has missed the quorum before', () => {
+    const election = { atMs: 0, epoch: 10, leader: 'a', members: ['a', 'b', 'c'], isSinceStart: false }
+    const returned = {
+      ...election,
+      why: 'mon.a is unresponsive',
+      isHearsay: false,
+      tookMs: 45_000,
+      leftEpoch: 6,
+    }
+    const member = { ...election, why: 'mon.c called an election', isHearsay: true, tookMs: 90, leftEpoch: 8 }
+    assert.deepEqual(mergeElections([[returned], [member]]), [member])
+    assert.deepEqual(mergeElections([[member], [returned]]), [member])
+  })
+
+  it('shows no health right after a hang, when the monitor cannot know yet that its quorum has ended', () => {
+    const quorum = new WatchedQuorum()
+    quorum.stop(0)
+    quorum.wait(45_000)
+    assert.equal(quorum.view(0).health, null)
+    quorum.resume(0)
+    quorum.wait(10_000)
+    assert.equal(quorum.view(0).health?.status, 'HEALTH_OK')
+  })
+
+  for (const size of [1, 3])
+    it(`always shows the health of an idle quorum of ${size}`, () => {
+      const quorum = new WatchedQuorum(size)
+      for (let i = 0; i < 100; i++) {
+        quorum.wait(310)
+        for (const { index } of quorum.mons) assert.equal(quorum.view(index).health?.status, 'HEALTH_OK')
+      }
+    })
+
   it('keeps an outage that only a peer has seen, when that peer forgets it', () => {
     const election = { atMs: 0, epoch: 8, leader: 'a', members: ['a', 'c'], isHearsay: false, why: '' }
     const history = new History()
-    history.adopt([{ ...election, tookMs: 500, isSinceStart: true }])
-    history.adopt([{ ...election, tookMs: 169_000, isSinceStart: false }])
+    history.adopt([{ ...election, tookMs: 500, isSinceStart: true, leftEpoch: undefined }])
+    history.adopt([{ ...election, tookMs: 169_000, isSinceStart: false, leftEpoch: 6 }])
     history.adopt([])
     assert.deepEqual(
       history.elections.map(({ tookMs }) => tookMs),

@@ -5,7 +5,7 @@ import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import { once } from 'node:events'
 import { get, request, type IncomingHttpHeaders, type Server } from 'node:http'
 import { connect } from 'node:net'
-import { isLocalName, parseWatchAddress } from '#daemon/watch/access.ts'
+import { isLocalName, parseWatchAddress, peerPageUrl } from '#daemon/watch/access.ts'
 import { Watch } from '#daemon/watch/watch.ts'
 import { WatchedQuorum } from './watched-quorum.ts'
 
@@ -262,6 +262,20 @@ describe('monclave_metrics_addr', () => {
     assert.deepEqual(parseWatchAddress('[::1]:80'), E.right({ host: '::1', port: 80 }))
     for (const text of ['host:80', '1.2.3.4', '1.2.3.4:', '99999', ':80', '-1'])
       assert.ok(E.isLeft(parseWatchAddress(text)), text)
+  })
+
+  it('of a peer becomes a link only if the reader can reach it', () => {
+    const [here, there] = ['192.0.2.1:3300', '192.0.2.2:3300']
+    for (const [page, peer, url] of [
+      ['192.0.2.9:9284', there, 'http://192.0.2.9:9284/'],
+      ['0.0.0.0:9284', there, 'http://192.0.2.2:9284/'],
+      ['[::]:9284', '[2001:db8::2]:3300', 'http://[2001:db8::2]:9284/'],
+      ['127.0.0.1:9285', '192.0.2.1:3301', 'http://127.0.0.1:9285/'],
+      ['127.0.0.1:9284', there, undefined],
+      ['example.org/:80', there, undefined],
+      ['', there, undefined],
+    ] as const)
+      assert.equal(peerPageUrl(page, peer, here), url, page)
   })
 
   it('treats localhost and the loopback addresses as names of this machine', () => {

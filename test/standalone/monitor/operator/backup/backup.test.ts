@@ -41,7 +41,7 @@ const turnAt = (
     phase,
     services: { mdsmap: { map: { filesystems } } },
     monmap: EMPTY_MON_MAP,
-    config: { options: optionsWith(changes) },
+    config: { options: optionsWith(changes), awakeOriginMs: 0 },
   }
   return new Turn(state as unknown as MonitorState, stampAt(now))
 }
@@ -135,12 +135,30 @@ describe('commands for backups', () => {
       ...NO_BACKUPS,
       newestMs: START,
       triedMs: START,
-      startedMs: turn.steadyMs,
+      startedMs: START,
       lastBytes: 5,
       keptCount: undefined,
       cleanedMs: START,
       ranks: '',
     })
+  })
+
+  it('count how long a backup and a cleanup take, and how many backups are kept', () => {
+    for (const work of ['backup', 'cleanup'] as const) {
+      const begun = turnAt(START, NO_BACKUPS)
+      requestBackup(begun, work, { _tag: 'AdminSocket', id: 1 })
+      const ended = turnAt(START + 700, begun.state.backup)
+      handleBackupEnded(ended, {
+        ...OUTCOME,
+        made: work === 'backup' ? { path: '/b/1', bytes: 5 } : undefined,
+        kept: 3,
+      })
+      const path = work === 'backup' ? 'mon.backup_duration' : 'mon.backup_cleanup_duration'
+      assert.deepEqual(
+        [ended.samples.filter(([name]) => name === path), ended.state.backup.keptCount],
+        [[[path, 700]], 3],
+      )
+    }
   })
 
   it('are refused when too many wait', () => {

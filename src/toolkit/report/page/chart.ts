@@ -26,7 +26,7 @@ const labelView = (name: string, note: string): HTMLElement => {
     'span',
     { class: 'label' },
     el('b', {}, name),
-    el('span', { class: 'changes' }, changes && ` ${changes}`),
+    changes && el('span', { class: 'changes' }, ` ${changes}`),
     ending && ` ${ending}`,
   )
 }

@@ -72,7 +72,7 @@ export const explained = (refusal: Refusal, entries: readonly Entry[], originOf:
   const shown = [...new Set([...own, ...all])].slice(0, SHOWN_MAX)
   const place = ({ entry }: Statement): string => originOf(entry) ?? `mon.${entry.node}`
   const texts = shown.map(({ field, cause, results }) => {
-    const [expected, found] = [cause, results[0]].map(({ fields }) => JSON.stringify(fields[field]) ?? 'none')
+    const [expected, found] = [cause, results[0]].map(({ fields }) => JSON.stringify(fields[field] ?? null))
     return `${place(cause)} has ${cause.subject.replace(/ #.*/, '')} with ${field} = ${expected}, but ${results.map(place).join(' or ')} has ${found}`
   })
   return {

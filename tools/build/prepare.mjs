@@ -45,13 +45,10 @@ for (const part of [PROGRAMS, TYPES])
     execFileSync(process.execPath, [part.script], { stdio: 'inherit' })
     writeFileSync(part.stamp, '')
   }
-// A commit changes no file, so the programs may be older than it.
-writeCommit()
 // For an install from git, npm makes a temporary clone in its cache. The pages of a user's checkout must stay as they are.
 const { npm_config_cache: cache } = process.env
-if (
-  cache !== undefined &&
-  existsSync(cache) &&
-  process.cwd().startsWith(join(realpathSync(cache), '_cacache/'))
-)
-  copyPackedFiles('.')
+const isTemporaryClone =
+  cache !== undefined && existsSync(cache) && process.cwd().startsWith(join(realpathSync(cache), '_cacache/'))
+if (isTemporaryClone) copyPackedFiles('.')
+// A commit changes no file, so the programs of a checkout may be older than it.
+else writeCommit()

@@ -177,6 +177,14 @@ const completions = (steps: readonly TraceLine[]): Relation =>
     }),
   )
 
+/** A monitor that has never joined a quorum has its own monmap with the epoch 0, which is fixed only within a term. */
+const aboutRanks = (step: TraceLine): readonly Statement[] => {
+  const { node, monmap, after } = step
+  if (monmap === undefined || (monmap.epoch === 0 && after['leader'] === null)) return []
+  const term = monmap.epoch === 0 ? `${node} ${String(after['epoch'])}` : ''
+  return [about(step, `monmap ${monmap.epoch} #${term}`, { ranks: monmap.ranks })]
+}
+
 const terms = (steps: readonly TraceLine[]): readonly Relation[] => {
   const aboutTerm = (step: TraceLine, { epoch, leader, quorum }: Fields): Statement =>
     about(step, `an election of mon.${step.node}`, { epoch, leader, quorum })
@@ -195,16 +203,7 @@ const terms = (steps: readonly TraceLine[]): readonly Relation[] => {
         ),
       ),
     ),
-    // Until it has joined a quorum, each monitor has its own monmap, with the epoch 0.
-    alike(
-      steps.flatMap((step) =>
-        step.monmap === undefined
-          ? []
-          : about(step, `monmap ${step.monmap.epoch} #${step.monmap.epoch === 0 ? step.node : ''}`, {
-              ranks: step.monmap.ranks,
-            }),
-      ),
-    ),
+    alike(steps.flatMap(aboutRanks)),
     alike(
       starts.flatMap((step) =>
         step.monmap?.epoch

@@ -11,10 +11,6 @@ export interface Benchmark {
   /** A file in docs/reference/. */
   readonly plot?: string
   readonly isPlotOnly?: true
-  /** With `shown`: the headings of tables that precede the joined one, as they are. */
-  readonly separate?: RegExp
-  /** The headings of tables with the same rows, which are shown as one. */
-  readonly shown?: RegExp
   /** Markdown that follows the tables. */
   readonly appendix?: string
 }
@@ -48,46 +44,23 @@ export const BENCHMARKS: readonly Benchmark[] = [
       'Two clients of librados begin at each of three monitors, and set keys with pauses of 5 ms. A trial shows the longest time in ' +
       'which no write is acknowledged. It has a new quorum, and its fault lasts for 2 s, or until writes resume. The return of the ' +
       'failed monitor is part of the trial. "All killed and started" counts from the start of the processes. A pause of ceph-mon is ' +
-      'sometimes longer by its `mon_election_timeout`. etcd, in version 3.4.23, commits with a majority, and monitors with their whole quorum. etcd has ' +
-      'its default timeouts; its clients use gRPC from Node.js, do not authenticate, and retry after 0.1 s, and its failed member does not return.',
-  },
-  {
-    name: 'lease-commands',
-    title: 'Pauses of commands with a short silence',
-    command: bench("'lease: commands' --trials 5"),
-    about:
-      'These are the faults of [the first table](#pauses-of-commands), with both programs tuned for a fast failover. A shorter silence ' +
-      'notices a hang sooner, but shorter stalls then cause a failover too.',
+      'sometimes longer by its `mon_election_timeout`. A short silence notices a hang sooner, but shorter stalls then cause a failover too.',
   },
   {
     name: 'pause',
     title: 'Pauses of I/O',
-    command: bench('pause --trials 5'),
+    command: bench(
+      "'pause, (default.*OSD and the leader|short.*OSD and the leader hang)' --trials 5 --jobs 1",
+    ),
     about:
-      'Each program has its own cluster of Ceph 20, with three monitors, four OSDs, and an active and a standby MDS. A client of ' +
-      'librados writes to all eight PGs of a pool at once, and a trial shows the longest such write. In the rows of the MDS, a client ' +
-      'of libcephfs creates a directory and calls fsync. Killed processes get SIGKILL. Those that hang get SIGSTOP, and answer as little ' +
-      "as after a loss of power. A reboot stops a host's OSD and monitor with SIGTERM, and includes their return. In stretch mode there " +
-      'are five monitors, and the two sites are lost in turn, each with two monitors and two OSDs. Before each trial, the client moves ' +
+      'Each program has its own cluster of Ceph 20, with three monitors and four OSDs. A client of ' +
+      'librados writes to all eight PGs of a pool at once, and a trial shows the longest such write. Killed processes get SIGKILL. Those ' +
+      'that hang get SIGSTOP, and answer as little as after a loss of power; the other OSDs then wait for `osd_heartbeat_grace`, under ' +
+      'every monitor. Before each trial, the client moves ' +
       'to the next monitor, and the daemons to random ones, which are the same for all programs. Monclave forgets each stall before ' +
-      'the next trial. The table has ten of the 18 rows that the command measures. The two rows of a killed OSD ran alone, those of ' +
-      "the reboot and the killed site together, and the others, which wait for Ceph's timers, four at a time. A killed OSD is reported " +
-      'by its peers after either 0.04 or 0.24 s, under every monitor, and that decides the first row. An MDS that is lost with the ' +
-      'leader gets [a longer grace period](../troubleshooting.md#long-pauses-of-io). In the timelines of the worst trials, the bars of ' +
-      'each row have their own scale.',
+      'the next trial. In the timelines of the worst trials, the bars of each row have their own scale.',
     plot: 'pause.svg',
     appendix: SHORT_TIMERS,
-  },
-  {
-    name: 'lease-cost',
-    title: 'What a short lease costs',
-    command: bench("'lease: cost' --trials 5 --jobs 4"),
-    about:
-      'No monitor fails here, so every election is needless. The method is that of [lasting faults](#lasting-faults), but only the ' +
-      'four cases of a row run at the same time, beside six other monitors. In the first row they overload ' +
-      'the two cores, and the waits are queues of writes, which vary much between runs. ' +
-      'A short lease can also help: it leaves out a peon with a very slow disk, for which the others wait. libfaketime shifts the ' +
-      'clock. Whether reads are stale is not measured.',
   },
   {
     name: 'quorum',
@@ -96,18 +69,10 @@ export const BENCHMARKS: readonly Benchmark[] = [
     about:
       'Each figure is the median of five runs, each with a new quorum. Clients use librados. A write is a `config-key set`, ' +
       'acknowledged when a quorum has it on disk. Three monitors share one machine and its disk. The default ceph-mon creates pools ' +
-      'slowly because of its `paxos_propose_interval` of one second. For the memory, a new quorum gets its writes from 100 clients, as ' +
+      'slowly because of its `paxos_propose_interval` of one second. The bytes on disk are those of 1,000 writes, with their compactions. For the memory, a new quorum gets its writes from 100 clients, as ' +
       "fast as it accepts them. Private memory is `RssAnon`. Resident memory also counts the program's files, which the monitors of " +
       'one machine share.',
     plot: 'figures.svg',
-  },
-  {
-    name: 'idle',
-    title: 'An idle quorum',
-    command: bench('idle --runs 5'),
-    about:
-      'The CPU time is counted for two minutes, after a minute without clients. The three quorums run at the same time, and each ' +
-      'figure is the median of five runs.',
   },
   {
     name: 'daily',
@@ -119,18 +84,6 @@ export const BENCHMARKS: readonly Benchmark[] = [
       'entries. Each operation runs once in each of five new processes, so Monclave also pays for compiling its code. In parentheses ' +
       'is the further time of the threads in which ceph-mon maps all PGs and checks all upmaps after an epoch. The last column ' +
       "counts it, because Ceph's client waits for these threads.",
-  },
-  {
-    name: 'lasting',
-    title: 'Lasting faults',
-    command: bench('lasting --runs 5 --jobs 6'),
-    about:
-      'Each member has a network namespace, which needs root, iproute2 and nftables. One client starts at each member and writes five ' +
-      'times a second. Writes that take over 0.5 s count as waiting, for 30 s from 10 s after the fault begins. In each case some member ' +
-      'has good links to a majority. For the slow disk, strace delays each fsync. Each case runs five times, and six cases ' +
-      'run at the same time. A cell has the median share, the worst share in parentheses, and the median number of elections. The rows ' +
-      'with lost packets are random, so small differences there mean nothing. Elections are counted by their epochs, and the return of ' +
-      'a leader can take two.',
   },
   {
     name: 'sweep',
@@ -146,22 +99,16 @@ export const BENCHMARKS: readonly Benchmark[] = [
     plot: 'sweep.svg',
     isPlotOnly: true,
   },
-  {
-    name: 'disaster-in-use',
-    title: 'Disasters',
-    command: bench('disaster --runs 5'),
-    about:
-      'Simulated OSDs, clients and a manager, which talk to monitors as real ones do, share the machine with the three monitors. ' +
-      'The cluster has pools and upmaps, except in the last row. Each figure is the median of five runs, each with a new cluster; ' +
-      'the first table has the range in parentheses.',
-    separate: /until all/,
-    shown: /memory|CPU time of|bytes sent/,
-  },
 ]
 
 /** The benchmarks without a table on the page. */
 export const OTHERS: readonly (readonly [name: string, subject: string])[] = [
   ['busy', 'the pauses of commands, beside four busy loops'],
+  ['pause', 'more pauses of I/O: a lost MDS, a rolling reboot, a lost site in stretch mode'],
+  ['lasting', 'cut links, lost packets, a slow disk and a crash loop, with real processes'],
+  ['lease', 'the needless elections and waits that a short lease or silence causes'],
+  ['disaster', 'the recovery of 1,000 simulated OSDs from a power failure'],
+  ['idle', 'the CPU time of an idle quorum'],
   ['counts', 'frames, events, store reads and system calls per command'],
   ["'lasting: model'", 'the model of ceph-mon, beside the real one'],
   ['soak', 'an hour under load'],

@@ -39,22 +39,6 @@ const markdownOf = ([head = [], ...rows]: Table): string => {
   )
 }
 
-/** A column for each table, with the values of both kinds of monitors in one cell. */
-const joined = (tables: readonly Table[]): Table => {
-  const [head = [], ...rows] = tables[0] ?? []
-  const end = head.indexOf('ratio')
-  return [
-    [
-      `${head[0]?.split(': ')[0]}: ${head.slice(1, end).join(' / ')}`,
-      ...tables.map((one) => one[0]?.[0]?.split(': ')[1] ?? ''),
-    ],
-    ...rows.map(([title = ''], i) => [
-      title,
-      ...tables.map((one) => one[i + 1]?.slice(1, end).join(' / ') ?? ''),
-    ]),
-  ]
-}
-
 export const figuresChart = (): string =>
   ratioChart([...figuresOf('commands').tables, ...figuresOf('quorum').tables])
 
@@ -65,25 +49,10 @@ export const timelineChart = (): string =>
 
 export const heatMap = (): string => sweepChart(expectDefined(figuresOf('sweep').tables[0], 'the cells'))
 
-const section = ({
-  name,
-  title,
-  command,
-  about,
-  plot,
-  separate,
-  shown,
-  appendix,
-  isPlotOnly,
-}: Benchmark): string => {
+const section = ({ name, title, command, about, plot, appendix, isPlotOnly }: Benchmark): string => {
   const picture = plot === undefined ? '' : `\n\n![${title}](${plot})`
   const figures = figuresOf(name)
-  const matching = (heading: RegExp): readonly Table[] =>
-    figures.tables.filter(([head]) => heading.test(head?.[0] ?? ''))
-  const tables =
-    shown === undefined
-      ? figures.tables.filter((rows) => !isTimeline(rows))
-      : [...(separate === undefined ? [] : matching(separate)), joined(matching(shown))]
+  const tables = figures.tables.filter((rows) => !isTimeline(rows))
   const body = isPlotOnly ? '' : tables.map(markdownOf).join('\n\n')
   return `## ${title}\n\n${wrapped(about)}${picture}\n\n\`${command}\`. ${measured(figures)}\n\n${body}${appendix === undefined ? '' : `\n\n${appendix}`}`
 }
@@ -92,7 +61,7 @@ export const figuresPage = (): string => `# Benchmarks
 
 ${wrapped(
   'Each table shows the medians of several runs at one commit, on one machine, and with one release of Ceph. Compare figures only within a table. ' +
-    'Unless a section says otherwise, the programs alternate, have the same clients and options, and nothing else runs.',
+    'The programs alternate on an idle machine, and have the same clients and options.',
 )}
 
 ${wrapped(
@@ -105,16 +74,9 @@ ${wrapped(
 
 ${BENCHMARKS.map(section).join('\n\n')}
 
-## Traces
-
-${wrapped(
-  'On two busy cores, checking the 7,901 commits of `make conformance-hour` takes 7.6 minutes of CPU time, and 1 GB of memory. In ' +
-    "that run, tracing lowers one client's rate of writes by about 10 %, and raises the CPU time per write by up to 26 %. These figures were recorded on 2027-01-03 in commit e9d54bd8.",
-)}
-
 ## Other benchmarks
 
-Run them with \`${bench('NAME')}\`. \`make pages\` updates this page from the last complete runs of the others.
+Run them with \`${bench('NAME')}\`. \`make pages\` updates the tables above from their last complete runs.
 
 ${table(
   ['name', 'measures'],
@@ -129,6 +91,7 @@ const SHOWN: readonly (readonly [name: string, words: string, title: string])[] 
   ['commands', 'pause when all monitors restart', 'all killed and started'],
   ['quorum', 'writes of one client', 'writes, 1 client at the leader, warm'],
   ['quorum', 'writes of 128 clients', 'writes, 128 clients'],
+  ['quorum', 'bytes on disk for each write', "the leader's bytes written to disk, per write"],
 ]
 
 /** The benchmarks list latencies after a rate, and the worst trial after the median. */

@@ -6,11 +6,15 @@ import { FIGURES_DIRECTORY } from '../bench/figures.ts'
 import { BENCHMARKS } from './benchmarks.ts'
 import { FIGURES_FILE } from './figures-page.ts'
 
-const read = (path: string): object => JSON.parse(readFileSync(path, 'utf8')) as object
+const read = (path: string): Readonly<Record<string, unknown>> =>
+  JSON.parse(readFileSync(path, 'utf8')) as Record<string, unknown>
 
-const left = BENCHMARKS.map(({ name }) => [name, join(FIGURES_DIRECTORY, `${name}.json`)] as const)
-const fresh = left.filter(([, path]) => existsSync(path)).map(([name, path]) => [name, read(path)] as const)
-const text = JSON.stringify({ ...read(FIGURES_FILE), ...Object.fromEntries(fresh) })
+const published = read(FIGURES_FILE)
+const newest = BENCHMARKS.map(({ name }) => {
+  const path = join(FIGURES_DIRECTORY, `${name}.json`)
+  return [name, existsSync(path) ? read(path) : published[name]] as const
+})
+const text = JSON.stringify(Object.fromEntries(newest))
 writeFileSync(
   FIGURES_FILE,
   await format(text, { ...(await resolveConfig(FIGURES_FILE)), filepath: FIGURES_FILE }),

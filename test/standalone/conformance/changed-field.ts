@@ -99,10 +99,10 @@ export const problemsWithoutTlc = async (change: Change): Promise<Problems> => {
     : undefined
 }
 
-const readRun = async (directory: string) => {
+export const readRun = async (directory: string) => {
   const streams = new Map<string, readonly Entry[]>()
   const origins = new Map<Entry, string | undefined>()
-  for (const name of ['a', 'b', 'c']) {
+  for (const name of readdirSync(directory).flatMap((file) => /^(.*)\.trace\./.exec(file)?.[1] ?? [])) {
     const reader = new TraceReader(name, [join(directory, `${name}.trace.ndjson`)])
     streams.set(name, await Array.fromAsync(reader.entries()))
     for (const entry of streams.get(name) ?? []) origins.set(entry, reader.origins.get(entry))

@@ -2,6 +2,8 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
+import { BEACON_MODELS, beaconGraph } from '../graph/beacon/graph.ts'
+import { beaconCode } from '../graph/beacon/world.ts'
 import { ELECTION_MODELS, electionCode, electionGraph } from '../graph/election/graph.ts'
 import type { WorldBounds } from '../graph/election/world.ts'
 import { type Code, firstDifference } from '../graph/first-difference.ts'
@@ -149,6 +151,12 @@ export const GRAPH_CHECKS: readonly Check[] = [
     title: 'src/service: NVMe-oF gateways, with two faults',
     isAlsoTest: true,
     run: () => compare('MonNvmeof', [NVMEOF_MODELS.PAIR], nvmeofGraph, nvmeofCode),
+  },
+  {
+    name: 'graph/beacon',
+    group,
+    title: 'src/service: the beacon timeouts of four kinds of daemon',
+    run: () => compare('MonBeacon', BEACON_MODELS, beaconGraph, beaconCode),
   },
   {
     name: 'graph/pre-vote',

@@ -17,6 +17,7 @@ export const MUST_HOLD = {
   'MonRead-lost': 'Reads without a lease: the leader is cut off',
   'MonSync-live': 'Store sync: every sync ends with the last version',
   'MonRequest-contract': 'A repeated request takes effect once',
+  'MonBeacon-short': 'Beacons: a living MDS stays, a dead one is replaced',
 }
 
 export const MUST_FAIL = {
@@ -30,6 +31,7 @@ export const MUST_FAIL = {
   'MonSync-mutant-NotMarked': 'Store sync: an unfinished sync is not marked',
   'MonRequest-mutant-PendingIgnored': 'Requests: a pending write is not recognized',
   'MonNvmeof-mutant-NoExclude': 'NVMe-oF: a failback ignores a silent gateway',
+  'MonBeacon-mutant-Release080': 'Beacons: an outage counts against an MDS',
 }
 
 const checkModel = async (name: string): Promise<CheckResult> => {

@@ -17,6 +17,11 @@ export const MAIN_FILES = {
   MonRequest: ['src/monitor/client/request/once.ts', 'src/monitor/client/request/forward.ts'],
   MonRecover: ['src/toolkit/backup/recover/verdict.ts'],
   MonNvmeof: ['src/service/nvmeofgw/'],
+  MonBeacon: [
+    'src/service/message/beacon-timeout.ts',
+    'src/service/mdsmap/timeout.ts',
+    'src/monitor/commit/leader/timers.ts',
+  ],
 } as const
 
 export type Specification = keyof typeof MAIN_FILES

@@ -52,7 +52,7 @@ const plainOf = (value: TlaValue): Plain => {
   }
 }
 
-const variablesOf = (state: TlaState): Variables =>
+export const variablesOf = (state: TlaState): Variables =>
   Object.fromEntries([...state].map(([name, value]) => [name, plainOf(value)]))
 
 export const specStateText = specTextOf({}, (state): string => variablesText(variablesOf(state)))

@@ -15,6 +15,7 @@ const SPECIFICATIONS = [
   'MonRecover',
   'MonRestore',
   'MonNvmeof',
+  'MonBeacon',
 ]
 
 const modelsOf = (name: string): readonly (typeof manifest.models)[number][] =>

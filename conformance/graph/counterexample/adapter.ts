@@ -38,6 +38,7 @@ import { initialPreVoteWorld, preVoteSuccessors } from '../pre-vote/world.ts'
 import { quorumBounds } from '../quorum/graph.ts'
 import { quorumSpecText, quorumText } from '../quorum/text.ts'
 import { initialQuorumWorld, quorumSuccessors } from '../quorum/world.ts'
+import { BEACON } from './beacon.ts'
 import { constantsOf } from './file.ts'
 import { MEMBERSHIP } from './membership.ts'
 import { NVMEOF } from './nvmeof.ts'
@@ -280,4 +281,5 @@ export const ADAPTERS: Readonly<Record<string, Adapter>> = {
   'MCMonRecover.tla': RECOVER,
   'MCMonRestore.tla': RESTORE,
   'MCMonNvmeof.tla': NVMEOF,
+  'MCMonBeacon.tla': BEACON,
 }

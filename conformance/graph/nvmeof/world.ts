@@ -73,7 +73,7 @@ const commit = (world: NvmeofWorld, pendings: GatewayPendings): NvmeofWorld => {
   const { context } = world
   const [before, after] = [draftOf(world), draftOf({ ...world, pendings })]
   for (const member of after.members) {
-    Object.assign(member.contact, { failoverMs: 0, failbackMs: 0, heardMs: context.steadyMs })
+    Object.assign(member.contact, { failoverMs: 0, failbackMs: 0, watch: { atMs: context.steadyMs } })
     update(member, { isMapCurrent: member.contact.isMapCurrent })
   }
   const { nvmeofgw } = after.finish()
@@ -159,7 +159,7 @@ type Move = readonly [action: string, take: () => NvmeofWorld, isFault?: boolean
 
 const timeOut = (isPostponed: boolean) => (draft: GroupDraft, member: Member) => {
   if (isPostponed) postponeFailovers(draft)
-  member.contact.heardMs = 0
+  member.contact.watch = { atMs: 0 }
   checkBeacons(draft)
 }
 

@@ -24,6 +24,7 @@ import { NO_PINGS } from '#monitor/quorum/state.ts'
 import { initialMonitor } from '#monitor/start.ts'
 import { newOsdLeaderState } from '#service/osdmap/leader-state.ts'
 import { INITIAL_SERVICES } from '#service/registry.ts'
+import { withWatches } from './older-beacons.ts'
 import { CURRENT_NAMES, type Rename } from './older-names.ts'
 import { packReplies, type PackedReplies, packLog, type Chunks, unpackReplies, unpackLog } from './packed.ts'
 import type { RecordedDisk } from './recorded-disk.ts'
@@ -115,7 +116,7 @@ const migratePeers = (peers: Partial<PeerState> = {}): PeerState => {
 
 const migratePendings = (pendings: MonitorState['pendings']): MonitorState['pendings'] =>
   pendings && {
-    ...pendings,
+    ...withWatches(pendings),
     osdmap: { ...pendings.osdmap, leaderState: { ...newOsdLeaderState(0), ...pendings.osdmap.leaderState } },
   }
 

@@ -9,6 +9,7 @@ import type { Context, Session } from '#service/contract.ts'
 import { QUEUED_REQUESTS_MAX } from '#service/message/grace.ts'
 import { osdsAheadOf } from '../commit/osds-ahead.ts'
 import { incompleteStoresOf } from '../commit/sync/incomplete.ts'
+import { cephElectedMsOf } from '../detection/peer/ceph-term.ts'
 import { faultsOf } from '../detection/peer/faults.ts'
 import { backlogOf, isOverloaded } from '../detection/peer/pace.ts'
 import { wallClockOf } from '../quorum/clock/majority-time.ts'
@@ -83,6 +84,7 @@ export const contextOf = (turn: Turn): Context => {
     fsid: config.fsid,
     self: { name: config.name, rank: state.rank, isLeader: state.phase === 'leader', addrs: config.addrs },
     quorum: state.quorum,
+    cephElectedMs: cephElectedMsOf(state),
     committed: services,
     monmap: state.monmap,
     release,

@@ -32,7 +32,6 @@ import { EMPTY_MDS_MAP } from '#ceph/map/fs-map/mds-map.ts'
 import { isLaggy } from '#ceph/map/fs-map/mds-map-query.ts'
 import type { MMDSBeacon } from '#ceph/message/mds-beacon.ts'
 import type { Request, ServiceEffect, ServicePendings, UpdateResult, Context } from '../contract.ts'
-import { withBeacon } from '../message/beacon-timeout.ts'
 import { clusterLog, ignoreRequest, rejectAsInvalid, withLeftOut } from '../proposal/effects.ts'
 import { beaconError, cutBeacon } from './beacon-check.ts'
 import { withFsMap } from './fs-command.ts'
@@ -41,6 +40,7 @@ import { changeState, type StateChange } from './rank-state.ts'
 import { withDaemonFailed, withDaemonsFailed } from './remove-daemon.ts'
 import { mdsHealthBytes } from './reports.ts'
 import { mdsMapMessage } from './subscribe.ts'
+import { withBeacon } from './timeout.ts'
 
 /** A beacon being handled, with the pending values so far. */
 interface ReceivedBeacon {

@@ -1,7 +1,6 @@
 /**
  * Replaces MDS daemons that have stopped sending beacons or have failed.
  *
- * No daemon is replaced unless some daemon sent a beacon recently: if all are silent, the fault is probably in this monitor.
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::tick, drop_mds, maybe_promote_standby.
  */
 import { byBigint, byNumber } from '#base/ordered.ts'
@@ -12,50 +11,28 @@ import { daemonOf, filesystemOfDaemon, replacementFor } from '#ceph/map/fs-map/f
 import { MDS_STATE, type MdsInfo } from '#ceph/map/fs-map/mds-info.ts'
 import { isFrozen, isJoinable, isLaggy } from '#ceph/map/fs-map/mds-map-query.ts'
 import type { Context } from '../contract.ts'
-import { deadlinesOf, type Grace } from '../message/beacon-timeout.ts'
-import { extraElectionGraceMs, isMonMissing } from '../message/grace.ts'
+import { deadlineOf } from '../message/beacon-timeout.ts'
 import { withFsMap } from './fs-command.ts'
 import { pendingFsMap, foldFilesystems, withLogLine, type TickProgress, type TickStep } from './progress.ts'
 import { withDaemonFailed } from './remove-daemon.ts'
-
-/**
- * The grace period is mds_beacon_mon_down_grace while a monitor is missing, and while the quorum is younger than that.
- *
- * Differs (timing): If all monitors are members, and their quorum has had a beacon from an MDS, that MDS is replaced after
- * mds_beacon_grace. Ceph waits for mds_beacon_mon_down_grace during the first minute of each quorum, but its elections are rarer.
- */
-export const mdsGrace = (context: Context): Grace => {
-  const { steadyMs, options, quorum } = context
-  const usualMs = 1000 * options.float('mds_beacon_grace')
-  const longMs = Math.max(usualMs, options.ms('mds_beacon_mon_down_grace'))
-  const stallMs = usualMs - 1000 * options.float('mds_beacon_interval')
-  const longestMs = longMs + extraElectionGraceMs(context, longMs)
-  const unheardMs = steadyMs - quorum.sinceMs < longMs ? longMs : usualMs
-  return isMonMissing(context)
-    ? { heardMs: longMs, unheardMs: longestMs, longestMs, stallMs }
-    : { heardMs: usualMs, unheardMs, longestMs, stallMs }
-}
+import { mayReplace, mdsGrace } from './timeout.ts'
 
 /** Marks daemons whose beacons have timed out as laggy, and removes them; one with a rank only if a standby can take over. */
 export const replaceTimedOut: TickStep = (context, progress) => {
-  const { now, steadyMs, options } = context
   const { leaderState } = progress.pendings.mdsmap
-  const silent = [...deadlinesOf(context, leaderState, mdsGrace(context))]
-    .filter(([, deadlineMs]) => steadyMs >= deadlineMs)
+  const grace = mdsGrace(context, leaderState)
+  const silent = [...leaderState.watches]
+    .filter(([, watch]) => context.steadyMs >= deadlineOf(context, grace, watch))
     .map(([gid]) => gid)
     .sort(byBigint)
-  const lastBeaconAtMs = Math.max(0, ...leaderState.beacons.values())
-  const mayReplace =
-    steadyMs - lastBeaconAtMs <
-    1000 * Math.max(options.float('mds_beacon_interval'), options.float('mds_beacon_grace') / 2)
   const withLaggyMarked = silent.reduce((next, gid) => {
     const map = pendingFsMap(next)
     const info = daemonOf(map, gid)
     if (info === undefined || isLaggy(info)) return next
-    const laggy = withDaemon(map, gid, { laggySince: utimeOfMs(now) })
+    const laggy = withDaemon(map, gid, { laggySince: utimeOfMs(context.now) })
     return { ...next, pendings: withFsMap(next.pendings, laggy) }
   }, progress)
-  if (!mayReplace) return withLaggyMarked
+  if (!mayReplace(context, leaderState)) return withLaggyMarked
   // Silent daemons without their own rank are dropped first, so that none of them takes over a rank.
   const holdsRank = (gid: bigint): number => {
     const info = daemonOf(pendingFsMap(withLaggyMarked), gid)

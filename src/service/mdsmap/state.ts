@@ -2,7 +2,7 @@
 import type { MdsHealth } from '#ceph/codec/type/mds-health.ts'
 import type { StringMap } from '#ceph/codec/type/string-map.ts'
 import { INITIAL_FS_MAP, type FsMap } from '#ceph/map/fs-map/fs-map.ts'
-import type { BeaconState } from '../message/beacon-timeout.ts'
+import type { BeaconTable } from '../message/beacon-table.ts'
 import type { Committed } from '../proposal/committed.ts'
 
 /** The daemons' reports about themselves, by global id. */
@@ -16,15 +16,40 @@ export interface MdsmapState extends Committed, MdsReports {
   readonly map: FsMap
 }
 
+/** When this leader has heard any daemon; see timeout.ts. Times are on the `steadyMs` clock. */
+interface Hearing {
+  readonly hasBeacon: boolean
+  /** When the last beacon arrived, or else when the term began. */
+  readonly lastMs: number
+  /** The length of the outages before that, and when the last of them ended. */
+  readonly deafMs: number
+  readonly sinceMs: number
+}
+
+export interface MdsLeaderState extends BeaconTable {
+  readonly hearing: Hearing
+}
+
+export const newHearing = (steadyMs: number): Hearing => ({
+  hasBeacon: false,
+  lastMs: steadyMs,
+  deafMs: 0,
+  sinceMs: steadyMs,
+})
+
 export interface MdsmapPending extends MdsReports {
   readonly map: FsMap
   /** The leader's in-memory state; not proposed. */
-  readonly leaderState: BeaconState
+  readonly leaderState: MdsLeaderState
 }
 
 export const NO_REPORTS: MdsReports = { health: new Map(), metadata: new Map() }
 
-export const EMPTY_MDS_LEADER_STATE: BeaconState = { beacons: new Map(), tickMs: 0 }
+export const EMPTY_MDS_LEADER_STATE: MdsLeaderState = {
+  watches: new Map(),
+  tickMs: 0,
+  hearing: newHearing(0),
+}
 
 export const INITIAL_MDSMAP_STATE: MdsmapState = {
   firstCommitted: 0n,

@@ -7,7 +7,7 @@ import type { Context, ServicePendings } from '../contract.ts'
 /** A name, and when the timer started, on the `steadyMs` clock. */
 export type Timer = readonly [name: string, sinceMs: number]
 
-interface InheritedTimers {
+export interface InheritedTimers {
   readonly sinceMs: ReadonlyMap<string, number>
   /** False after minutes without a leader that stores its timers. */
   readonly isRecent: boolean
@@ -29,5 +29,8 @@ export interface ServiceTimers {
 export const timerIfSet = (name: string, sinceMs: number | undefined): readonly Timer[] =>
   sinceMs === undefined ? [] : [[name, sinceMs]]
 
-/** Begins the name of a timer that the daemon's next beacon ends. */
+/** These begin the names of the timers that a daemon's next beacon ends; see beacon-timeout.ts. */
 export const UNHEARD = 'unheard'
+export const SILENT = 'silent'
+
+export const isEndedByBeacon = (name: string): boolean => name.startsWith(UNHEARD) || name.startsWith(SILENT)

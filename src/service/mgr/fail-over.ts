@@ -24,7 +24,7 @@ export const withMap = (mgr: MgrPending, change: Partial<MgrMap>): MgrPending =>
 
 const forgetBeacons = (mgr: MgrPending, gid: bigint): MgrPending => ({
   ...mgr,
-  leaderState: { ...mgr.leaderState, beacons: withoutEntry(mgr.leaderState.beacons, gid) },
+  leaderState: { ...mgr.leaderState, watches: withoutEntry(mgr.leaderState.watches, gid) },
 })
 
 /** Removes and blocklists the active manager; throws if there is none. */

@@ -22,7 +22,7 @@ import { erase, put, putU64, type Op } from '#ceph/store/transaction.ts'
 import type { StoreView } from '#ceph/store/view.ts'
 import type { PaxosService, Context } from '../contract.ts'
 import { READ_MON } from '../message/access.ts'
-import type { BeaconState } from '../message/beacon-timeout.ts'
+import type { BeaconTable } from '../message/beacon-table.ts'
 import { dispatchMessages } from '../message/message-handler.ts'
 import { putHealth, putVersion } from '../proposal/encode.ts'
 import { withFirstCommitted } from '../proposal/trimmed.ts'
@@ -70,7 +70,7 @@ const updateFromPaxos = (context: Context, state: MgrState): MgrState => {
   }
 }
 
-const newLeaderState = ({ steadyMs }: Context): BeaconState => ({ beacons: new Map(), tickMs: steadyMs })
+const newLeaderState = ({ steadyMs }: Context): BeaconTable => ({ watches: new Map(), tickMs: steadyMs })
 
 const createInitial = (context: Context): MgrPending => ({
   map: initialMgrMap(

@@ -2,7 +2,7 @@
 import type { MonCommand } from '#ceph/codec/type/mon-command.ts'
 import type { StringMap } from '#ceph/codec/type/string-map.ts'
 import { EMPTY_MGR_MAP, type MgrMap } from '#ceph/map/mgr-map/mgr-map.ts'
-import type { BeaconState } from '../message/beacon-timeout.ts'
+import type { BeaconTable } from '../message/beacon-table.ts'
 import type { Committed } from '../proposal/committed.ts'
 import { MGR_COMMAND_TABLE } from './command-table.ts'
 
@@ -25,7 +25,7 @@ export interface MgrPending {
   /** Daemon name → the metadata that it reports; undefined erases the stored metadata. */
   readonly metadata: ReadonlyMap<string, StringMap | undefined>
   /** The leader's in-memory state; not proposed. */
-  readonly leaderState: BeaconState
+  readonly leaderState: BeaconTable
 }
 
 export const INITIAL_MGR_STATE: MgrState = {

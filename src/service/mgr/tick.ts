@@ -8,8 +8,8 @@ import { alwaysOnModulesOf, type MgrMap } from '#ceph/map/mgr-map/mgr-map.ts'
 import { SINCE } from '#ceph/map/release-rule.ts'
 import type { ServiceEffect, ServicePendings, UpdateResult, Context } from '../contract.ts'
 import { storedHealth } from '../health/gather.ts'
-import { beaconsAtTick, deadlinesOf, type Grace, tickForBeacons } from '../message/beacon-timeout.ts'
-import { extraElectionGraceMs, isMonMissing } from '../message/grace.ts'
+import { tableAtTick, tickForBeacons } from '../message/beacon-table.ts'
+import { isOverdue } from '../message/beacon-timeout.ts'
 import { clusterLog } from '../proposal/effects.ts'
 import {
   dropActive,
@@ -21,10 +21,11 @@ import {
 } from './fail-over.ts'
 import { mgrHealth } from './health.ts'
 import type { MgrPending } from './state.ts'
+import { gidsOf, mgrGrace } from './timeout.ts'
 
 export const tick = (context: Context, pendings: ServicePendings): UpdateResult => {
   const grace = mgrGrace(context)
-  const leaderState = beaconsAtTick(context, pendings.mgr.leaderState, gidsOf(pendings.mgr.map), grace)
+  const leaderState = tableAtTick(context, pendings.mgr.leaderState, gidsOf(pendings.mgr.map), grace)
   const {
     mgr: withoutTimedOut,
     osdmap,
@@ -42,38 +43,14 @@ export const tick = (context: Context, pendings: ServicePendings): UpdateResult 
   }
 }
 
-const gidsOf = (map: MgrMap): readonly bigint[] => [
-  ...(map.activeGid === 0n ? [] : [map.activeGid]),
-  ...map.standbys.keys(),
-]
-
-/** The timers that a manager waits for, one after the other, until its beacon reaches another monitor (ceph src/mon/MonClient.cc tick). */
-const RECONNECT_OPTIONS = [
-  'mon_client_ping_timeout',
-  'mon_client_ping_interval',
-  'mon_client_hunt_interval',
-  'mgr_tick_period',
-] as const
-
-/** A manager whose monitor hangs can need longer than mon_mgr_beacon_grace to find another, so it gets at least that time. */
-const mgrGrace = (context: Context): Grace => {
-  const { options } = context
-  const usualMs = options.ms('mon_mgr_beacon_grace')
-  const reconnectMs = RECONNECT_OPTIONS.reduce((sum, name) => sum + options.ms(name), 0)
-  const longestMs = Math.max(usualMs + extraElectionGraceMs(context, usualMs), reconnectMs)
-  return {
-    heardMs: usualMs,
-    unheardMs: isMonMissing(context) ? longestMs : usualMs,
-    longestMs,
-    stallMs: usualMs - options.ms('mgr_tick_period'),
-  }
-}
-
 type FailoverResult = FailoverPendings & { readonly effects: readonly ServiceEffect[] }
 
 const dropTimedOut = (context: Context, failoverPendings: FailoverPendings): FailoverResult => {
-  const deadlines = deadlinesOf(context, failoverPendings.mgr.leaderState, mgrGrace(context))
-  const hasTimedOut = (gid: bigint): boolean => (deadlines.get(gid) ?? Infinity) < context.steadyMs
+  const grace = mgrGrace(context)
+  const hasTimedOut = (gid: bigint): boolean => {
+    const watch = failoverPendings.mgr.leaderState.watches.get(gid)
+    return watch !== undefined && isOverdue(context, grace, watch)
+  }
   // Standbys that have timed out are dropped first, so that none of them is promoted.
   const timedOutStandbys = [...failoverPendings.mgr.map.standbys.keys()].filter(hasTimedOut)
   const mgr = timedOutStandbys.reduce(dropStandby, failoverPendings.mgr)

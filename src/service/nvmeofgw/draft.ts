@@ -47,12 +47,11 @@ export const update = (member: Member, change: Partial<Gateway>): void => {
 }
 
 export const restartTimeout = ({ context }: GroupDraft, { contact }: Member): void => {
-  contact.heardMs = context.steadyMs
-  contact.unheardSinceMs = undefined
+  contact.watch = { atMs: context.steadyMs }
 }
 
 export const newContact = ({ steadyMs }: Context): Contact => ({
-  heardMs: steadyMs,
+  watch: { atMs: steadyMs },
   isWatched: false,
   isMapCurrent: false,
   beaconCount: 0,

@@ -1,5 +1,6 @@
 /** Committed state and pending change of the nvmeofgw service. */
 import { EMPTY_NVMEOF_GW_MAP, type NvmeofGwMap } from '#ceph/map/nvmeof-gw-map/gw-map.ts'
+import type { Watch } from '../message/beacon-timeout.ts'
 import type { Committed } from '../proposal/committed.ts'
 
 export interface NvmeofgwState extends Committed {
@@ -12,10 +13,7 @@ export const BEACON_COUNT_MASK = 0xffff
 
 /** What the leader knows about a gateway besides the map. Times are on the `steadyMs` clock. */
 export interface Contact {
-  /** When the beacon timeout starts: at the last beacon, or later after an election. */
-  readonly heardMs: number
-  /** If no beacon has arrived since an election: since when, without the time between the quorums. */
-  readonly unheardSinceMs?: number | undefined
+  readonly watch: Watch
   /** Whether the gateway has started or become available, and has not failed or withdrawn since. */
   readonly isWatched: boolean
   /** Whether its last beacon had the epoch that was then the newest. */

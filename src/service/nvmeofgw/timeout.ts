@@ -10,10 +10,18 @@
 import { isAtLeast } from '#ceph/map/ceph-version.ts'
 import { configuredInfoOf } from '#ceph/map/release.ts'
 import type { Context } from '../contract.ts'
-import { extraElectionGraceMs, extraMgrMdsGraceMs, isMonMissing } from '../message/grace.ts'
-import { type ServiceTimers, type Timer, timerIfSet, UNHEARD } from '../message/timers.ts'
+import {
+  afterElection,
+  assumedBeacon,
+  type Grace,
+  inheritedWatch,
+  isOverdue,
+  timersOf,
+} from '../message/beacon-timeout.ts'
+import { extraElectionGraceMs, extraMgrMdsGraceMs } from '../message/grace.ts'
+import { type ServiceTimers, type Timer, timerIfSet } from '../message/timers.ts'
 import { earliestNow } from '../proposal/time.ts'
-import { changeGroups, GroupDraft, type Member, restartTimeout } from './draft.ts'
+import { changeGroups, GroupDraft, type Member } from './draft.ts'
 import { finishFailback } from './failback.ts'
 import { markDown } from './failover.ts'
 import { isDown } from './fence.ts'
@@ -35,16 +43,26 @@ const isCreatedWatched = ({ release, options }: Context, { gateway }: Member): b
 const isWatched = (context: Context, member: Member): boolean =>
   mustSendBeacons(member) || isCreatedWatched(context, member)
 
+export const gatewayGrace = (context: Context): Grace => {
+  const graceMs = context.options.ms('mon_nvmeofgw_beacon_grace')
+  return {
+    ...afterElection(context, graceMs, extraElectionGraceMs(context, graceMs)),
+    graceMs,
+    loadMs: extraMgrMdsGraceMs(context.load),
+  }
+}
+
 /** `BeaconTimeout`. */
 export const checkBeacons = (draft: GroupDraft): void => {
-  const { steadyMs, options, load } = draft.context
-  const hasPaused = steadyMs - draft.checkedMs > options.ms('mon_tick_interval') + PAUSE_MS_MIN
-  const graceMs = options.ms('mon_nvmeofgw_beacon_grace') + extraMgrMdsGraceMs(load)
-  draft.checkedMs = steadyMs
+  const { context } = draft
+  const hasPaused =
+    context.steadyMs - draft.checkedMs > context.options.ms('mon_tick_interval') + PAUSE_MS_MIN
+  const grace = gatewayGrace(context)
+  draft.checkedMs = context.steadyMs
   for (const member of draft.members) {
-    if (hasPaused && member.contact.heardMs < steadyMs) restartTimeout(draft, member)
-    if (steadyMs - member.contact.heardMs <= graceMs) continue
-    if (!isWatched(draft.context, member)) continue
+    if (hasPaused) member.contact.watch = assumedBeacon(context)
+    if (!isOverdue(context, grace, member.contact.watch)) continue
+    if (!isWatched(context, member)) continue
     member.contact.isWatched = false
     markDown(draft, member)
   }
@@ -67,34 +85,26 @@ export const checkTimers = (draft: GroupDraft): void => {
 
 const deletedName = (key: string, member: Member): string => `nvmeofgw deleted ${key} ${member.id}`
 
-const unheardName = (key: string, member: Member): string => `${UNHEARD} nvmeofgw ${key} ${member.id}`
+const watchName = (key: string, member: Member): string => `nvmeofgw ${key} ${member.id}`
 
-/** Hands over for how long gateways have been `deleting`, or have not been heard; see ../beacon-timeout.ts. */
+/** Hands over for how long gateways have been `deleting`, or have not been heard; see ../message/beacon-timeout.ts. */
 export const gatewayTimers: ServiceTimers = {
   running: (context, pendings) =>
     [...pendings.nvmeofgw.map.groups].flatMap(([key, group]) =>
       new GroupDraft(context, pendings, group).members.flatMap((member): readonly Timer[] => [
         ...timerIfSet(deletedName(key, member), isDeleting(member) ? member.contact.deletedMs : undefined),
-        ...timerIfSet(
-          unheardName(key, member),
-          isWatched(context, member) ? member.contact.unheardSinceMs : undefined,
-        ),
+        ...(isWatched(context, member)
+          ? timersOf(context, gatewayGrace(context), watchName(key, member), member.contact.watch)
+          : []),
       ]),
     ),
-  resume: (context, pendings, { sinceMs, isComplete }) => ({
+  resume: (context, pendings, inherited) => ({
     ...pendings,
     ...changeGroups(context, pendings, ({ members }, key) => {
-      const { steadyMs, options } = context
-      const inherited = (name: string): number => (isComplete ? sinceMs.get(name) : undefined) ?? steadyMs
-      const extraMs = extraElectionGraceMs(context, options.ms('mon_nvmeofgw_beacon_grace'))
       for (const member of members) {
-        const { contact } = member
-        contact.unheardSinceMs = inherited(unheardName(key, member))
-        contact.heardMs = Math.min(
-          steadyMs + (isMonMissing(context) ? extraMs : 0),
-          contact.unheardSinceMs + extraMs,
-        )
-        contact.deletedMs = inherited(deletedName(key, member))
+        const deletedMs = inherited.isComplete ? inherited.sinceMs.get(deletedName(key, member)) : undefined
+        member.contact.watch = inheritedWatch(context, inherited, watchName(key, member))
+        member.contact.deletedMs = deletedMs ?? context.steadyMs
       }
     }),
   }),

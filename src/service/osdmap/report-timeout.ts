@@ -1,5 +1,6 @@
 /**
- * Marks down the OSDs whose beacons have stopped.
+ * Marks down the OSDs whose beacons have stopped; ../message/beacon-timeout.ts has the rule. A new leader waits for twice
+ * mon_osd_report_timeout, also after a brief stall of a monitor: only a beacon tells it how rarely an OSD sends them.
  *
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::handle_osd_timeouts.
  */
@@ -7,101 +8,107 @@ import { withEntries } from '#base/ordered.ts'
 import { OSD_STATE } from '#ceph/map/osd-map/constant.ts'
 import { countUpOsds, osdIds, osdIsUp, osdOf, type OsdMap } from '#ceph/map/osd-map/osd-map.ts'
 import type { Context, ServiceEffect } from '../contract.ts'
+import {
+  assumedBeacon,
+  type Grace,
+  inheritedWatch,
+  isOverdue,
+  unheardTimer,
+} from '../message/beacon-timeout.ts'
 import { extraOsdGraceMs } from '../message/grace.ts'
-import { type ServiceTimers, timerIfSet, UNHEARD } from '../message/timers.ts'
+import type { ServiceTimers } from '../message/timers.ts'
 import { clusterLog } from '../proposal/effects.ts'
 import type { OsdLeaderState } from './leader-state.ts'
 import { canMarkDown } from './osd/may-mark.ts'
 import { withInc, withLeaderState } from './pending.ts'
 import type { OsdmapPending } from './state.ts'
 
-// Marks down the OSDs whose beacons have stopped. For an OSD without any beacon, the timeout starts after mon_osd_report_timeout.
+export const osdGrace = ({ options, load }: Context, { sinceMs }: OsdLeaderState): Grace => {
+  const graceMs = 1000 * options.int('mon_osd_report_timeout')
+  return {
+    graceMs,
+    protectedUntilMs: sinceMs + 2 * graceMs,
+    longestMs: 2 * graceMs,
+    loadMs: extraOsdGraceMs(load),
+  }
+}
+
+/** An OSD may miss one beacon, however rarely it sends them. */
+const forInterval = (grace: Grace, intervalSec: number): Grace =>
+  2000 * intervalSec > grace.graceMs ? { ...grace, graceMs: 2000 * intervalSec } : grace
+
+const upOsds = (map: OsdMap): readonly number[] => osdIds(map).filter((osd) => osdIsUp(map, osd))
+
 export const markSilentDown = (
   context: Context,
   pending: OsdmapPending,
   effects: readonly ServiceEffect[],
-) => {
+): { readonly pending: OsdmapPending; readonly effects: readonly ServiceEffect[] } => {
   const { options, steadyMs } = context
   const { map } = context.committed.osdmap
   const { leaderState, inc } = pending
-  const timeoutSec = options.int('mon_osd_report_timeout')
-  const isNewLeader = steadyMs - leaderState.sinceMs < timeoutSec * 1000
-  const osdsWithoutBeacon: number[] = []
+  const grace = osdGrace(context, leaderState)
+  const newOsds: number[] = []
   const silentOsds: number[] = []
   const logEffects: ServiceEffect[] = []
-  for (const osd of osdIds(map)) {
-    if (!osdIsUp(map, osd)) continue
+  for (const osd of upOsds(map)) {
     const beacon = leaderState.beacons.get(osd)
-    if (beacon === undefined) {
-      if (!isNewLeader) osdsWithoutBeacon.push(osd)
-      continue
+    if (beacon === undefined) newOsds.push(osd)
+    else if (
+      isOverdue(context, forInterval(grace, beacon.intervalSec), beacon) &&
+      canMarkDown(options, map, silentOsds.length, osd)
+    ) {
+      silentOsds.push(osd)
+      const seconds = (steadyMs - (beacon.unheardSinceMs ?? beacon.atMs)) / 1000
+      logEffects.push(
+        clusterLog('info', `osd.${osd} marked down after no beacon for ${seconds.toFixed(6)} seconds`),
+      )
     }
-    const silentMs = steadyMs - beacon.atMs
-    if (silentMs <= Math.max(timeoutSec, 2 * beacon.intervalSec) * 1000 + extraOsdGraceMs(context.load))
-      continue
-    if (!canMarkDown(options, map, silentOsds.length, osd)) continue
-    silentOsds.push(osd)
-    const text = `osd.${osd} marked down after no beacon for ${(silentMs / 1000).toFixed(6)} seconds`
-    logEffects.push(clusterLog('info', text))
   }
-  const initialBeacon = { atMs: steadyMs, intervalSec: 0, isAssumed: true } as const
+  const assumed = { ...assumedBeacon(context), intervalSec: 0 }
   const beacons = withEntries(
     leaderState.beacons,
-    osdsWithoutBeacon.map((osd) => [osd, initialBeacon] as const),
+    newOsds.map((osd) => [osd, assumed] as const),
   )
-  const pendingWithLeaderState =
-    osdsWithoutBeacon.length === 0 ? pending : withLeaderState(pending, { ...leaderState, beacons })
+  const watching = newOsds.length === 0 ? pending : withLeaderState(pending, { ...leaderState, beacons })
   const newState = withEntries(
     inc.newState,
     silentOsds.map((osd) => [osd, OSD_STATE.UP] as const),
   )
   return {
-    pending: silentOsds.length === 0 ? pendingWithLeaderState : withInc(pendingWithLeaderState, { newState }),
+    pending: silentOsds.length === 0 ? watching : withInc(watching, { newState }),
     effects: [...effects, ...logEffects],
   }
 }
 
-const unheardName = (map: OsdMap, osd: number): string =>
-  `${UNHEARD} osd ${osd} ${osdOf(map, osd).info.upFrom}`
+const nameOf = (map: OsdMap, osd: number): string => `osd ${osd} ${osdOf(map, osd).info.upFrom}`
 
 /** The first beacon of each OSD after an election costs a commit. A larger cluster has enough OSDs to report a dead one. */
 const UNHEARD_OSDS_MAX = 100
 
-const watchedOsds = (map: OsdMap): readonly number[] =>
-  countUpOsds(map) > UNHEARD_OSDS_MAX ? [] : osdIds(map).filter((osd) => osdIsUp(map, osd))
-
-/** A new leader waits this long for an OSD's first beacon before the timeout starts; see tick.ts. */
-const firstBeaconMs = ({ options }: Context): number => 1000 * options.int('mon_osd_report_timeout')
-
-const unheardSinceMs = (
-  context: Context,
-  { beacons, sinceMs }: OsdLeaderState,
-  osd: number,
-): number | undefined => {
-  const beacon = beacons.get(osd)
-  if (beacon === undefined) return sinceMs
-  return beacon.isAssumed === true ? beacon.atMs - firstBeaconMs(context) : undefined
-}
+const handedOverOsds = (map: OsdMap): readonly number[] =>
+  countUpOsds(map) > UNHEARD_OSDS_MAX ? [] : upOsds(map)
 
 export const reportTimers: ServiceTimers = {
   running: (context, { osdmap: { leaderState } }) => {
     const { map } = context.committed.osdmap
-    return watchedOsds(map).flatMap((osd) =>
-      timerIfSet(unheardName(map, osd), unheardSinceMs(context, leaderState, osd)),
-    )
-  },
-  resume: (context, pendings, { sinceMs, isComplete }) => {
-    if (sinceMs.size === 0) return pendings
-    const { map } = context.committed.osdmap
-    const beacons = (isComplete ? watchedOsds(map) : []).flatMap((osd) => {
-      const ms = sinceMs.get(unheardName(map, osd))
-      return ms === undefined
-        ? []
-        : [[osd, { atMs: ms + firstBeaconMs(context), intervalSec: 0, isAssumed: true }] as const]
+    const grace = osdGrace(context, leaderState)
+    return handedOverOsds(map).flatMap((osd) => {
+      const beacon = leaderState.beacons.get(osd)
+      return beacon === undefined ? [] : unheardTimer(context, grace, nameOf(map, osd), beacon)
     })
+  },
+  resume: (context, pendings, inherited) => {
+    const { map } = context.committed.osdmap
+    const beacons = new Map(
+      handedOverOsds(map).map((osd) => [
+        osd,
+        { ...inheritedWatch(context, inherited, nameOf(map, osd)), intervalSec: 0 },
+      ]),
+    )
     return {
       ...pendings,
-      osdmap: withLeaderState(pendings.osdmap, { ...pendings.osdmap.leaderState, beacons: new Map(beacons) }),
+      osdmap: withLeaderState(pendings.osdmap, { ...pendings.osdmap.leaderState, beacons }),
     }
   },
 }

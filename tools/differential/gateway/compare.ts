@@ -166,7 +166,7 @@ class Comparison {
     const deadlineMs = draft.context.steadyMs - draft.context.options.ms('mon_nvmeofgw_beacon_grace')
     if (
       !contact &&
-      draft.members.some((other) => other.contact.isWatched && other.contact.heardMs < deadlineMs)
+      draft.members.some((other) => other.contact.isWatched && other.contact.watch.atMs < deadlineMs)
     )
       return 'timeout.ts: the beacon of an unknown gateway'
     const awaitsNewMap =

@@ -16,11 +16,12 @@ import { ping } from '#monitor/quorum/election/ping.ts'
 import { shortenVoteWait } from '#monitor/quorum/election/vote-wait.ts'
 import { rankOfConnection } from '#monitor/quorum/peer.ts'
 import { clockOf, linkTo, updateLink, updatePeers } from '../peer/access.ts'
+import { watchCephTerm } from '../peer/ceph-term.ts'
 import { shedsWork } from '../peer/pace.ts'
 import { programOf } from '../peer/support.ts'
 import { endQuorumIfPartnerIsGone, renewReport } from './heartbeat.ts'
 import { endMissedElection } from './pre-vote.ts'
-import { beginsRound, hurry, partnerRanks } from './round.ts'
+import { beginsRound, hurry, partnerRanks, watchedRanks } from './round.ts'
 import { sendHeartbeat } from './send.ts'
 
 /** Handles a lost socket. A refusal marks the link as down, because the peer has exited. After any other loss, a ping reconnects. */
@@ -46,6 +47,7 @@ export const handleHeartbeat = (turn: Turn<'peer'>, from: number, heartbeat: Hea
     heartbeat.report.monmapEpoch > state.monmap.epoch || awakeMs - monmapChangedMs < RECONNECT_MS
   const link = afterHeartbeat(clockOf(state, awakeMs), before, { heartbeat, steadyMs, isReconnecting })
   updateLink(turn, from, { ...link, isUnsupported: false })
+  watchCephTerm(turn, watchedRanks(turn.state))
   hurry(turn, Math.min(heartbeat.roundsLeft - 1, ACTIVE_ROUNDS))
   endMissedElection(turn, heartbeat.report, before.heartbeat?.report)
   const isNews =

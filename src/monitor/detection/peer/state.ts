@@ -13,6 +13,15 @@ export type PeerLink = Link<Heartbeat> & {
   readonly sentMs: number
 }
 
+/** The quorum that Ceph's monitors would have; see ceph-term.ts. Its times are `steadyMs`. */
+export interface CephTerm {
+  readonly sinceMs: number
+  /** When all monitors were last known to be members, and to answer. */
+  readonly workedMs: number
+  /** Identifies the monmap and the processes of the peers. */
+  readonly members: string
+}
+
 export interface PeerState {
   /** By the peer's name. */
   readonly links: ReadonlyMap<string, PeerLink>
@@ -32,6 +41,8 @@ export interface PeerState {
   readonly commits: Commits
   /** Ranks whose votes may be late; see quorum/election/vote-wait.ts. */
   readonly lateVoters: ReadonlySet<number>
+  /** Absent until all monitors have been members. */
+  readonly cephTerm?: CephTerm
 
   /** This monitor's own report; undefined while it has no peers. */
   readonly report: LinkReport | undefined

@@ -4,6 +4,7 @@ import { cp, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
+import { beaconSpecText } from '#conformance/graph/beacon/graph.ts'
 import { specText as electionText } from '#conformance/graph/election/text.ts'
 import { readSpecText } from '#conformance/graph/lease/read-world.ts'
 import { leaseSpecText } from '#conformance/graph/lease/text.ts'
@@ -34,6 +35,7 @@ const COMPARISONS: Readonly<Record<string, readonly [SpecText, constants?: Recor
   MCMonRequest: [specStateText],
   MCMonRecover: [recoverSpecText],
   MCMonNvmeof: [nvmeofSpecText],
+  MCMonBeacon: [beaconSpecText],
 }
 
 const ONE: TlaValue = { _tag: 'Int', value: 1 }

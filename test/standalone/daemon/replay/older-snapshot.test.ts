@@ -37,6 +37,32 @@ describe('the state in a recording of an older version', () => {
     assert.doesNotMatch(told.join(), /fails|cannot read/)
   })
 
+  it('keeps the times of the beacons of managers, MDSs and gateways', () => {
+    const quorum = new SimulatedQuorum({ size: 1, seed: 1 })
+    quorum.startAll()
+    quorum.wait(5000)
+    const { state } = quorum.mon(0)
+    const { mgr, mdsmap, nvmeofgw } = state.pendings!
+    const beacons = new Map([7n, 8n].map((gid) => [gid, 100 * Number(gid)]))
+    const leaderState = { beacons, heardGids: new Set([7n]), inherited: new Map([[8n, 50]]), tickMs: 900 }
+    const groups = new Map([['g', { checkedMs: 900, contacts: new Map([['gw', { heardMs: 600 }]]) }]])
+    const pendings = {
+      ...{ ...state.pendings, mgr: { ...mgr, leaderState }, mdsmap: { ...mdsmap, leaderState } },
+      nvmeofgw: { ...nvmeofgw, leaderState: groups },
+    }
+    const older = { ...state, pendings } as unknown as MonitorState
+    const read = restoreState(Buffer.concat([...encodeSnapshot(older, [])]), new RecordedDisk())
+    assert.ok(E.isRight(read))
+    const restored = read.right.pendings!
+    for (const { leaderState: table } of [restored.mgr, restored.mdsmap])
+      assert.deepEqual(
+        [...table.watches.values()],
+        [{ atMs: 700 }, { atMs: 800, isAssumed: true, unheardSinceMs: 50 }],
+      )
+    assert.equal(restored.mdsmap.leaderState.hearing.lastMs, 800)
+    assert.deepEqual(restored.nvmeofgw.leaderState?.get('g')?.contacts.get('gw'), { watch: { atMs: 600 } })
+  })
+
   it('gets a failure detector that knows nothing yet', () => {
     const quorum = new SimulatedQuorum({ size: 2, seed: 1 })
     quorum.startAll()

@@ -12,6 +12,8 @@ import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 const [A, B, C] = [0, 1, 2]
 const [SILENT, WITNESS] = [7n, 8n]
 const [USUAL, LONG] = [6, 18]
+/** The age of the quorum when a scene begins. */
+const YOUNG = 3
 /** What Ceph's monitors need to replace a lost one. */
 const CEPH_ELECTION = 15
 const OPTIONS = {
@@ -29,18 +31,26 @@ const OPTIONS = {
 class Scene {
   readonly quorum = new SimulatedQuorum({ size: 3, seed: 1, options: OPTIONS })
   private readonly type: 'mds' | 'mgr'
+  private readonly via: number
 
   constructor(type: 'mds' | 'mgr', via: number) {
     this.type = type
+    this.via = via
     this.quorum.startAll()
     this.quorum.until(() => this.quorum.isQuorum(A, B, C))
-    for (let second = 0; second < 3; second++) {
-      this.beacon(SILENT, via)
+    this.live(YOUNG)
+  }
+
+  /** Both daemons send beacons. */
+  live(seconds: number): this {
+    for (let second = 0; second < seconds; second++) {
+      this.beacon(SILENT, this.via)
       this.pass(1)
     }
-    this.beacon(SILENT, via)
+    this.beacon(SILENT, this.via)
     this.quorum.wait(100)
     assert.ok(this.isListed())
+    return this
   }
 
   private get services() {
@@ -94,6 +104,13 @@ class Scene {
     this.quorum.resume(index)
     this.quorum.until(() => this.quorum.isQuorum(A, B, C))
   }
+
+  restart(index: number): void {
+    const { epoch } = this.quorum.mon(B).state.quorum
+    this.quorum.crash(index)
+    this.quorum.start(index)
+    this.quorum.until(() => this.quorum.isQuorum(A, B, C) && this.quorum.mon(B).state.quorum.epoch > epoch)
+  }
 }
 
 describe('a silent metadata server', () => {
@@ -131,6 +148,89 @@ describe('a silent metadata server', () => {
   })
 })
 
+describe('an outage in which no metadata server is heard', () => {
+  for (const seconds of [USUAL / 2 + 1, USUAL, 2 * USUAL])
+    it(`of ${seconds} s in a young quorum leaves the one that returns later the time that Ceph gives`, () => {
+      const scene = new Scene('mds', B)
+      scene.quorum.wait(1000 * seconds)
+      const left = LONG - YOUNG - seconds
+      scene.assertRemovedAfter(left, left + 1)
+    })
+
+  for (const returnsFirst of [false, true])
+    it(`does not count after an election${returnsFirst ? ', although the standby has returned just before it' : ''}`, () => {
+      const scene = new Scene('mds', B)
+      scene.lose(C)
+      scene.quorum.wait(1000 * (returnsFirst ? LONG + CEPH_ELECTION - 3 : 10 * LONG))
+      if (returnsFirst) scene.pass(1)
+      scene.quorum.resume(C)
+      scene.quorum.until(() => scene.quorum.isQuorum(A, B, C))
+      scene.assertRemovedAfter(LONG)
+    })
+
+  it('before each election does not keep a dead one', () => {
+    const scene = new Scene('mds', B)
+    for (let round = 0; scene.isListed(); round++) {
+      assert.ok(4 * round < 2 * (CEPH_ELECTION + LONG), 'it is still listed')
+      scene.quorum.wait(1000 * USUAL)
+      scene.restart(C)
+      scene.pass(4)
+    }
+  })
+
+  it('costs no commit at each tick', () => {
+    const scene = new Scene('mds', B)
+    scene.restart(C)
+    scene.pass(2)
+    scene.quorum.wait(160_000)
+    const version = () => scene.quorum.mon(A).state.paxos.stored.lastCommitted
+    const before = version()
+    scene.quorum.wait(60_000)
+    assert.ok(version() - before <= 6n, `${version() - before} commits`)
+  })
+})
+
+for (const [type, long] of [
+  ['mds', LONG],
+  ['mgr', USUAL],
+] as const)
+  for (const [faulty, who] of [
+    [C, 'a peon'],
+    [A, 'the leader'],
+  ] as const)
+    describe(`in an old quorum, a daemon of type ${type} that has been silent for half its grace period`, () => {
+      const halfDead = (): Scene => {
+        const scene = new Scene(type, B).live(LONG)
+        // A quorum that is writing notices a stall within a second.
+        scene.pass(USUAL / 2)
+        scene.quorum.ask(B, { prefix: 'config-key set', key: 'k', val: 'v' })
+        return scene
+      }
+
+      for (const seconds of [0, 3, 6])
+        it(`gets only the rest if ${who} is left out for ${seconds} s, because Ceph would hold no election`, () => {
+          const scene = halfDead()
+          scene.pause(faulty, seconds)
+          scene.assertRemovedAfter(1, USUAL - 1)
+        })
+
+      for (const seconds of [9, 20])
+        it(`gets the time of an election if ${who} is left out for ${seconds} s`, () => {
+          const scene = halfDead()
+          scene.lose(faulty)
+          scene.live(seconds).quorum.resume(faulty)
+          scene.quorum.until(() => scene.quorum.isQuorum(A, B, C))
+          scene.assertRemovedAfter(long)
+        })
+
+      it(`gets the time of an election if ${who} restarts at once, even after a stall`, () => {
+        const scene = halfDead()
+        scene.pause(faulty, 0)
+        scene.restart(faulty)
+        scene.assertRemovedAfter(long)
+      })
+    })
+
 describe('a silent manager', () => {
   it('gets at most twice mon_mgr_beacon_grace after the loss of a monitor', () => {
     const scene = new Scene('mgr', B)
@@ -159,12 +259,21 @@ for (const [type, longest] of [
         scene.pass(4)
       }
 
-      it('that is dead gets the longest grace of one election, and is then removed', () => {
+      it('that is dead is removed as if there were no elections, but for the time of the stalls', () => {
+        const scene = new Scene(type, B).live(LONG)
+        for (let round = 0; scene.isListed(); round++) {
+          assert.ok(round < 3, 'it is still listed')
+          stall(scene)
+        }
+      })
+
+      it('that is dead gets the longest grace of one election if that monitor restarts instead', () => {
         const scene = new Scene(type, B)
         const beganMs = scene.quorum.now
         while (scene.isListed()) {
           assert.ok(scene.quorum.now - beganMs < 3000 * longest, 'it is still listed')
-          stall(scene)
+          scene.restart(stalling)
+          scene.pass(4)
         }
         assert.ok(scene.quorum.now - beganMs >= 1000 * longest)
       })

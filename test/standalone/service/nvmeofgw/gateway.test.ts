@@ -121,8 +121,10 @@ describe('two NVMe-oF gateways', () => {
       // The timers read no other service.
       const pendings = { nvmeofgw: { map: harness.pending.map } } as ServicePendings
       harness.wait(3000)
+      const quorum = { ...harness.context.quorum, sinceMs: harness.context.steadyMs }
+      harness.context = { ...harness.context, monmap, quorum }
       const inherited = { sinceMs: new Map(), isRecent: true, isComplete: true }
-      harness.propose(gatewayTimers.resume({ ...harness.context, monmap }, pendings, inherited).nvmeofgw)
+      harness.propose(gatewayTimers.resume(harness.context, pendings, inherited).nvmeofgw)
       for (let second = 0; second <= seconds; second++) {
         assert.deepEqual(checks(side), [])
         harness.wait(1000)

@@ -39,6 +39,17 @@ for (const [at, implementation] of (['ours', 'real'] as const).entries())
       )
     }
 
+    /** A client sends no command to a daemon that is marked as laggy. */
+    const resume = (name: string): Promise<void> => {
+      daemons.kill('mds', name, 'SIGCONT')
+      const status = () => cluster.ceph(['tell', `mds.${name}`, 'status'])
+      return until(
+        `mds.${name} answers`,
+        () => status().code === 0,
+        () => status().stderr,
+      )
+    }
+
     before(async function () {
       if (!haveCeph()) this.skip()
       cluster = startQuorum(PORT + 10 * at, [implementation], SETTINGS)
@@ -69,12 +80,11 @@ for (const [at, implementation] of (['ours', 'real'] as const).entries())
       const [active = '', standby = ''] = before.map(({ name }) => name)
       for (const name of [standby, active]) daemons.kill('mds', name, 'SIGSTOP')
       await sleep(1.5 * GRACE_MS)
-      daemons.kill('mds', standby, 'SIGCONT')
-      cluster.ok(['tell', `mds.${standby}`, 'status'])
+      await resume(standby)
       await sleep(1.5 * GRACE_MS)
       assert.deepEqual(listed(), before)
-      daemons.kill('mds', active, 'SIGCONT')
-      assert.match(cluster.ok(['tell', `mds.${active}`, 'status']), /up:active/)
+      await resume(active)
+      assert.deepEqual(listed(), before)
       assert.doesNotMatch(cluster.ok(['osd', 'blocklist', 'ls']), /127\.0\.0\.1/)
     })
   })

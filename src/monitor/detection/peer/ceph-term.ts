@@ -10,7 +10,6 @@
 import type { MonitorState } from '#monitor/core/state.ts'
 import type { Turn } from '#monitor/core/turn.ts'
 import { linkTo, peerRanks, updatePeers } from './access.ts'
-import { stallsOf } from './stalls.ts'
 import type { CephTerm } from './state.ts'
 import { isInEffect } from './support.ts'
 
@@ -18,6 +17,14 @@ const isWhole = ({ quorum, monmap }: MonitorState): boolean => quorum.ranks.leng
 
 const hasLapsed = ({ state: { config }, steadyMs }: Turn, { workedMs }: CephTerm): boolean =>
   steadyMs - workedMs >= config.options.ms('mon_lease') * config.options.float('mon_lease_ack_timeout_factor')
+
+/** Otherwise the election has another cause, such as a command. A link that loses packets may be down although its monitor has voted. */
+const isAnyStallKnown = ({ peers }: MonitorState): boolean =>
+  [peers.report, ...peers.links.values().map(({ heartbeat }) => heartbeat?.report)].some(
+    (report) =>
+      report !== undefined &&
+      (report.links.includes('down') || report.stalls.some(({ longestMs }) => longestMs > 0)),
+  )
 
 /** Runs when a quorum forms. */
 export const continueCephTerm = (turn: Turn<'peer'>): void => {
@@ -28,10 +35,7 @@ export const continueCephTerm = (turn: Turn<'peer'>): void => {
   // A new cluster commits its first monmap without an election.
   const members = [Math.max(1, state.monmap.epoch), ...starts].join()
   const continues =
-    cephTerm?.members === members &&
-    !hasLapsed(turn, cephTerm) &&
-    isInEffect(state) &&
-    stallsOf(state).length > 0
+    cephTerm?.members === members && !hasLapsed(turn, cephTerm) && isInEffect(state) && isAnyStallKnown(state)
   updatePeers(turn, {
     cephTerm: { members, sinceMs: continues ? cephTerm.sinceMs : steadyMs, workedMs: steadyMs },
   })

@@ -4,6 +4,7 @@ import { ENTITY_TYPE } from '#ceph/codec/type/entity-name.ts'
 import { FEATURES_16 } from '#ceph/codec/type/feature.ts'
 import { MDS_STATE } from '#ceph/map/fs-map/mds-info.ts'
 import { bootBeacon } from '#test/standalone/service/mdsmap/daemon.ts'
+import { parsedCommand } from '#tools/harness/service/command-of.ts'
 import { loggedIn } from '#tools/harness/service/context.ts'
 import { beaconOf } from '#tools/harness/service/managers.ts'
 import { addrOf } from '#tools/harness/service/osds.ts'
@@ -222,6 +223,17 @@ for (const [type, long] of [
           scene.quorum.until(() => scene.quorum.isQuorum(A, B, C))
           scene.assertRemovedAfter(long)
         })
+
+      it(`gets the time of an election if ${who} calls one on command`, () => {
+        const scene = halfDead()
+        const { epoch } = scene.quorum.mon(B).state.quorum
+        const command = parsedCommand({ prefix: 'quorum enter' })
+        scene.quorum.happen(scene.quorum.mon(faulty), { _tag: 'AdminRequest', id: 1, command })
+        scene.quorum.until(
+          () => scene.quorum.isQuorum(A, B, C) && scene.quorum.mon(B).state.quorum.epoch > epoch,
+        )
+        scene.assertRemovedAfter(long)
+      })
 
       it(`gets the time of an election if ${who} restarts at once, even after a stall`, () => {
         const scene = halfDead()

@@ -20,16 +20,17 @@ const SETTINGS = [
 describe('a vault that cannot write its first base', () => {
   let cluster: QuorumCluster
   let vault: Vault
-  let obstacle: string
+  let place: string
 
   before(async function () {
     if (!haveCeph()) this.skip()
     cluster = startQuorum(firstPort(import.meta.filename) + 50, ['ours'], SETTINGS)
     await waitForQuorum(cluster)
-    const place = join(cluster.directory, 'vault')
-    obstacle = join(place, '.unfinished')
-    mkdirSync(obstacle, { recursive: true })
-    vault = startVault(cluster, place)
+    place = join(cluster.directory, 'vault')
+    vault = startVault(cluster, place, () => cluster.kill('a', 'SIGSTOP'))
+    await until('the start', () => vault.said().includes('can be written'), vault.said, 40_000)
+    renameSync(place, `${place}.away`)
+    cluster.kill('a', 'SIGCONT')
   })
   after(() => {
     vault.kill()
@@ -40,8 +41,16 @@ describe('a vault that cannot write its first base', () => {
     const reports = (): string => cluster.ok(['config-key', 'dump', 'monclave/vault/'])
     await until('the failure', () => vault.said().includes('cannot be written'), vault.said, 40_000)
     await until('the report of its start', () => /: "started \d{4}-/.test(reports()), reports, 40_000)
-    rmSync(obstacle, { recursive: true })
+    renameSync(`${place}.away`, place)
     await until('the report of its base', () => /: "\d{4}-/.test(reports()), vault.said, 40_000)
+  })
+
+  it('exits with an error that is no outage, and does not start again', async () => {
+    mkdirSync(join(place, '.unfinished'))
+    cluster.ok(['auth', 'add', 'client.next'])
+    await until('the exit', () => vault.exitCode() === 1, vault.said, 40_000)
+    for (const said of [vault.said(), monclave(1, ...vault.args)])
+      assert.match(said, /the vault cannot be written: EISDIR/)
   })
 })
 

@@ -25,15 +25,18 @@ export interface Vault {
   /** Makes a key in the cluster, and waits until the vault has it, and so everything before it. */
   readonly catchUp: () => Promise<void>
   readonly kill: () => void
+  /** Null while the vault runs. */
+  readonly exitCode: () => number | null
 }
 
-export const startVault = (cluster: QuorumCluster, place: string): Vault => {
+export const startVault = (cluster: QuorumCluster, place: string, beforeStart?: () => void): Vault => {
   const [key, log] = [join(cluster.directory, 'vault.key'), join(cluster.directory, 'vault.log')]
   const keyring = join(cluster.directory, 'vault.keyring')
   cluster.ok(['auth', 'get', 'mon.', '-o', keyring])
   const recipient = monclave(0, 'vault', 'key', key).trim()
   const out = openSync(log, 'w')
   const args = ['vault', 'run', place, '-r', recipient, '-k', keyring, '-c', cluster.conf]
+  beforeStart?.()
   const child = spawn(MONCLAVE, args, {
     env,
     stdio: ['ignore', out, out],
@@ -45,6 +48,7 @@ export const startVault = (cluster: QuorumCluster, place: string): Vault => {
     args,
     said,
     kill: () => void child.kill('SIGKILL'),
+    exitCode: () => child.exitCode,
     catchUp: async () => {
       await until('a base', () => said().includes('is up to date'), said, 40_000)
       cluster.ok(['auth', 'add', `client.mark${marks++}`])

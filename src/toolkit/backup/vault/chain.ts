@@ -17,6 +17,8 @@ import type { StorageBackend } from './storage.ts'
 const KEEP_RULES = { last: 3, hourly: 0, daily: 28 }
 /** A new chain begins after this many objects or after a day, because a restore must read every object of a chain. */
 const OBJECTS_MAX = 5000
+/** The object with which a vault tries its storage. */
+const PROBE_OBJECT = '.probe'
 const DAY_MS = 86_400_000
 const READ_CONCURRENCY = 16
 /** The interval at which the writer lists its chain to verify that no object is missing. */
@@ -58,13 +60,33 @@ export class ChainWriter {
     this.storage = storage
     if (recipients.every((recipient) => /^age1tag(?:pq)?1/.test(recipient)))
       throw new Error(
-        "Monclave cannot restore with a hardware key: add a --recipient that 'monclave vault key FILE' has printed",
+        "Monclave cannot restore with a hardware key: add a --recipient that 'monclave vault key FILE' has printed, or for a post-quantum key 'age-keygen -pq'",
       )
     for (const recipient of recipients)
       if (E.isLeft(E.tryCatch(() => this.encrypter.addRecipient(recipient), E.toError)))
         throw new Error(
           "a value of --recipient is not a public key: a public key begins with age1, and 'monclave vault key FILE' prints it",
         )
+  }
+
+  /**
+   * Encrypts, locks the storage, and writes, reads and lists one object, as for a chain. Rejects with the cause if a step fails. Returns
+   * why the object cannot be removed, if so: that only keeps old chains from being removed.
+   */
+  async prove(): Promise<string | undefined> {
+    const metadata = { atMs: 0, version: 0n, keyring: '' }
+    const bytes = await buffer(encodeObject(this.encrypter, PROBE_OBJECT, [], metadata)).catch(
+      rethrowWithPrefix(
+        'nothing can be encrypted for these values of --recipient; give keys of one kind, and run a second vault for the others',
+      ),
+    )
+    await this.storage.claim?.()
+    await this.storage.write(PROBE_OBJECT, bytes)
+    if (!bytes.equals(await buffer(this.storage.read(PROBE_OBJECT))))
+      throw new Error(`${PROBE_OBJECT} reads back with other contents`)
+    if (!(await this.storage.list(PROBE_OBJECT)).includes(PROBE_OBJECT))
+      throw new Error(`${PROBE_OBJECT} was written, but is not listed`)
+    return this.storage.remove(PROBE_OBJECT).then(() => undefined, messageOf)
   }
 
   /** Whether the next object must be a base. */

@@ -32,6 +32,7 @@ import { monAddressesOf, type MonTarget } from '#toolkit/client/mon-target.ts'
 import { monitorCaller, PeerLink } from '#toolkit/client/peer-link.ts'
 import { messageOf, getOrThrow } from '../errors.ts'
 import { AbandonedTimelineError, type ChainWriter } from './chain.ts'
+import { isLasting } from './lasting-error.ts'
 import { copyStore, readStore, requireQuorum } from './source.ts'
 import { BufferedReplica, WriteQueue } from './write-queue.ts'
 
@@ -67,6 +68,8 @@ export class Follower {
   private heartbeat: { readonly atMs: number; text?: string } = { atMs: -Infinity }
   /** A new vault's first write of its config-key. Heartbeats wait for this write, which could otherwise overwrite them. */
   private announcement: Promise<void> | undefined
+  /** The error of the storage that ends this vault. */
+  private failure: Error | undefined
   private readonly lastMessages = new Map<string, string>()
 
   constructor(options: FollowerOptions) {
@@ -74,7 +77,7 @@ export class Follower {
     this.queue = new WriteQueue(options)
   }
 
-  /** Follows a monitor until it fails, then fails over to the next one. Never returns. */
+  /** Follows a monitor until it fails, then fails over to the next one. Rejects at an error of the storage that is no outage. */
   async run(): Promise<never> {
     const { key, name, peerModes } = this.options
     // Monitors never connect to an address of type `any`. The address is the same at each start, so that monitors keep one session for the
@@ -91,6 +94,7 @@ export class Follower {
           this.sayOnce(text, `the monitor at ${text}: ${E.toError(error).message}`),
         )
         await link.close()
+        if (this.failure !== undefined) throw this.failure
       }
       await sleep(POLL_MS)
     }
@@ -118,8 +122,8 @@ export class Follower {
     }
   }
 
-  private async follow(link: PeerLink, addrs: EntityAddrvec): Promise<never> {
-    for (let polls = 0; ; polls++) {
+  private async follow(link: PeerLink, addrs: EntityAddrvec): Promise<void> {
+    for (let polls = 0; this.failure === undefined; polls++) {
       if (polls % POLLS_PER_CHECK === 0) await this.checkQuorum(link)
       this.refuseAbandoned(this.monmapId)
       this.sayOnce(printAddrvec(addrs), `following the monitor at ${printAddrvec(addrs)}`)
@@ -142,7 +146,9 @@ export class Follower {
         return
       }
       this.monmap = monmap
-      if (error !== undefined) this.sayOnce('place', `the vault cannot be written: ${messageOf(error)}`)
+      if (isLasting(error)) this.failure = new Error(`the vault cannot be written: ${messageOf(error)}`)
+      else if (error !== undefined)
+        this.sayOnce('place', `the vault cannot be written, and tries again: ${messageOf(error)}`)
       else if (copy === this.copy && awakeMs() - polledAtMs < LAG_MS_MAX) {
         this.sayOnce('place', 'the vault is up to date')
         this.sendHeartbeatIfDue(copy, addrs, monmap.fsid)

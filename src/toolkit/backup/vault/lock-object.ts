@@ -9,7 +9,7 @@ import type { StorageBackend } from './storage.ts'
 
 const LOCK_OBJECT = '.lock'
 
-class LockedError extends Error {}
+export class LockedError extends Error {}
 
 export const withLockObject = (storage: StorageBackend, name: string): StorageBackend => {
   const lockText = `${name}\n${randomUUID()}\n`
@@ -32,11 +32,7 @@ export const withLockObject = (storage: StorageBackend, name: string): StorageBa
   }
   return {
     ...storage,
-    // If the server is unreachable, the first write tries again and reports the error.
-    claim: () =>
-      ensureLock().catch((error: unknown) => {
-        if (error instanceof LockedError) throw error
-      }),
+    claim: ensureLock,
     write: (object, bytes) => ensureLock().then(() => storage.write(object, bytes)),
     remove: (object) => ensureLock().then(() => storage.remove(object)),
     abortUploads: (start) => ensureLock().then(() => storage.abortUploads?.(start)),

@@ -15,7 +15,7 @@ import { parseWithCephArgs, settingsOf } from '#toolkit/client/ceph-arguments.ts
 import { linkOptionsOf } from '#toolkit/client/link-options.ts'
 import { findMonitors } from '#toolkit/client/mon-target.ts'
 import { readStoreContents, contentsText } from '../contents.ts'
-import { getOrThrow, type PrintLine } from '../errors.ts'
+import { getOrThrow, type PrintLine, rethrowWithPrefix } from '../errors.ts'
 import { printTime } from '../text.ts'
 import { ChainWriter } from './chain.ts'
 import { Follower } from './follow.ts'
@@ -73,7 +73,8 @@ export const runVault = async (
   const hosts = getOrThrow(await findMonitors({ options, conf })()).map(({ publicAddrs }) => publicAddrs)
   const auth = entryOf(getOrThrow(readKeyring(file)), MON_ENTITY)
   if (auth === undefined) throw new Error(`${file} has no key of mon.: 'ceph auth get mon. -o FILE' saves it`)
-  await storage.claim?.()
+  const notRemoved = await writer.prove().catch(rethrowWithPrefix('the vault cannot be written'))
+  say(notRemoved === undefined ? 'the vault can be written' : `old chains cannot be removed: ${notRemoved}`)
   if (isBucket(where))
     say('the bucket must not be in this cluster: without monitors, its gateways do not start')
   return new Follower({

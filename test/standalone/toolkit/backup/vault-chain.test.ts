@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { generateIdentity, identityToRecipient } from 'age-encryption'
+import { generateHybridIdentity, generateIdentity, identityToRecipient } from 'age-encryption'
 import { Readable } from 'node:stream'
 import { expectDefined } from '#base/assert.ts'
 import { put } from '#ceph/store/transaction.ts'
@@ -119,6 +119,27 @@ describe('the chains of a vault', () => {
     objects.clear()
     await assert.rejects(writer.add([], markOf(0.5, 1)), /000000\.age was written, but is not listed/)
     assert.ok(writer.needsBase(FIRST_MS))
+  })
+
+  it('are tried before the first write, which leaves no object', async () => {
+    assert.equal(await started().prove(), undefined)
+    assert.equal(objects.size, 0)
+    const fails = () => Promise.reject(new Error('no link'))
+    for (const step of ['claim', 'write', 'list'] as const)
+      await assert.rejects(started({ [step]: fails }).prove(), /no link/)
+    await assert.rejects(started({ read: () => Readable.from([]) }).prove(), /other contents/)
+    await assert.rejects(started({ list: () => Promise.resolve([]) }).prove(), /is not listed/)
+    assert.equal(await started({ remove: fails }).prove(), 'no link')
+  })
+
+  it('are written for post-quantum or for classic keys, but not for both', async () => {
+    const postQuantum = await identityToRecipient(await generateHybridIdentity())
+    const classic = 'age1wlrx5e28y868ngmskflas83pct2s99jhtras9lpn276uaqqynerqnnsrcq'
+    for (const key of [postQuantum, classic]) await new ChainWriter(place, [key]).prove()
+    await assert.rejects(
+      new ChainWriter(place, [classic, postQuantum]).prove(),
+      /give keys of one kind.*post-quantum and classic/,
+    )
   })
 
   it('are not written for a hardware key alone', () => {

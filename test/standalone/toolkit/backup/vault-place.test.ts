@@ -11,6 +11,7 @@ import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { promisify } from 'node:util'
+import { isLasting } from '#toolkit/backup/vault/lasting-error.ts'
 import { type StorageBackend, openStorage } from '#toolkit/backup/vault/storage.ts'
 
 type Reply = string | ((response: ServerResponse) => void)
@@ -80,6 +81,21 @@ describe('the location of a vault', () => {
     rmSync(root, { recursive: true })
     mkdirSync(root)
     await assert.rejects(place.write('o', Buffer.alloc(1)), /was removed or unmounted/)
+  })
+
+  it('fails for good if it refuses the keys or has no such bucket, but not for an expired token or a full quota', async () => {
+    const cases = [
+      [403, 'AccessDenied', true],
+      [403, 'SignatureDoesNotMatch', true],
+      [404, 'NoSuchBucket', true],
+      [400, 'ExpiredToken', false],
+      [403, 'QuotaExceeded', false],
+    ] as const
+    for (const [status, code, expected] of cases) {
+      replies = [(response) => response.writeHead(status).end(`<Error><Code>${code}</Code></Error>`)]
+      const written = (await bucket()).write('o', Buffer.alloc(1))
+      await assert.rejects(written, (error) => isLasting(error) === expected, code)
+    }
   })
 
   it('is a bucket with either form of URL, and receives a checksum and the session token', async () => {

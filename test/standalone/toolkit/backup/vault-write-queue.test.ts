@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { generateIdentity, identityToRecipient } from 'age-encryption'
 import { EventEmitter, once } from 'node:events'
+import { setTimeout } from 'node:timers/promises'
 import { put } from '#ceph/store/transaction.ts'
 import { chainsOf } from '#toolkit/backup/vault/catalog.ts'
 import { ChainReader, ChainWriter, READ_BACKS_MAX } from '#toolkit/backup/vault/chain.ts'
@@ -61,6 +62,18 @@ describe('the writes of a vault', () => {
     link.emit('opened')
     await last
     assert.deepEqual(await written(), ['a', 'b,c'])
+  })
+
+  it('are not repeated after an error that only an operator can end', async () => {
+    const denied = Object.assign(new Error('No way'), { name: 'AccessDenied' })
+    let writes = 0
+    const queue = await queueTo({
+      write: (name, bytes) =>
+        ++writes === 1 ? Promise.reject(new Error('write', { cause: denied })) : place.write(name, bytes),
+    })
+    await new Promise((onWritten) => queue.add({ copy, fsid: FSID, atMs: 0, onWritten }))
+    await setTimeout(50)
+    assert.equal(writes, 1)
   })
 
   it('are repeated without a further poll, each base after aborting the uploads before it', async () => {

@@ -94,12 +94,9 @@ describe('the identity of a request of librados', () => {
 describe("the change log's search for images that share a snapshot id", () => {
   it('names just those', function () {
     if (!haveCeph()) this.skip()
-    // Each data pool counts its own ids, which gives two images the same one without a fault of the monitors.
-    const images = `
-      for pool in POOL data; do ceph osd pool create $pool 1; done
-      rbd create --size 1 POOL/one; rbd create --size 1 --data-pool data POOL/two
-      for snap in one@a one@b one@c two@a; do rbd snap create POOL/$snap; done`
-    const script = `set -e; { ${images}; } >&2\n${examplesIn('CHANGELOG.md')[0]?.text}`
+    const pools = 'for pool in disks other; do ceph osd pool create $pool 1; done'
+    const images = `${PYTHON} ${join(import.meta.dirname, 'shared-ids.py')}`
+    const script = `set -e; { ${pools}; ${images}; } >&2\n${examplesIn('CHANGELOG.md')[0]?.text}`
     const options = [
       '--monitors',
       '1',
@@ -116,6 +113,12 @@ describe("the change log's search for images that share a snapshot id", () => {
       encoding: 'utf8',
       stdio: 'pipe',
     })
-    assert.match(output, /^(\d+) one@\w\n\1 two@a\n$/)
+    assert.deepEqual(output.trimEnd().split('\n  '), [
+      '77',
+      `disks/it's "odd" *@s`,
+      'disks/tenant/trashed too@s in the trash',
+      'disks/trashed@s in the trash',
+      'other/in the data pool@s',
+    ])
   })
 })

@@ -30,8 +30,8 @@ const DURABILITY: readonly Mutant[] = [
   paxos('VersionKeysOmitted', 'op.value === accepted.value && ', ''),
   inFile('io/rocksdb/rocks-kv.ts')(
     'GroupIsReversed',
-    'const ops = group.flatMap(',
-    'const ops = [...group].reverse().flatMap(',
+    'const ops = transactions.flatMap(',
+    'const ops = transactions.toReversed().flatMap(',
   ),
   runtime(
     'FailedWriteIgnored',

@@ -52,6 +52,9 @@ export const compact = (prefix: string, key: string, endKey: string): Op => ({
   endKey,
 })
 
+/** Completes its commit only when the space of all erased keys is free. It is for a monitor's own writes, never for a Paxos value. */
+export const COMPACT_AT_ONCE = compact('', '', '')
+
 /** Returns the encoded length of an op; BYTES_PER_OP is the type, four lengths and the 6-byte ENCODE_START header. */
 const bytesOfOp = (op: Op): number =>
   BYTES_PER_OP +

@@ -1,9 +1,8 @@
 /**
  * Decides which of a monitor's own files must go, so that its store can be rewritten.
  *
- * A compaction writes its output before it deletes its input, so it needs as much free space as the store takes. Backups are hard links,
- * which keep that input: they take their space only afterwards. Old files therefore leave room for two rewrites. The newest file of each
- * kind leaves room for one, and the newest backup goes last.
+ * Backups are hard links, which keep the input of compactions: they take their space only afterwards, and up to the size of the store.
+ * Old files therefore leave room for two rewrites. The newest file of each kind leaves room for one, and the newest backup goes last.
  *
  * With a store of 1 GB, old files go below about 2 GB of free space, and the newest ones below about 1 GB.
  */

@@ -36,7 +36,7 @@ const recordDamage = (path: string): string | undefined => {
   return damage
 }
 
-/** Passes a description of any damage to `report`. Errors: as for `openKv`; a log that cannot be checked is not opened. */
+/** Passes any damage, and long work, to `report`. Errors: as for `openKv`; a log that cannot be checked is not opened. */
 export const openCheckedKv =
   (path: string, report: (text: string) => void): TE.TaskEither<StoreError, Kv> =>
   async () => {
@@ -47,7 +47,7 @@ export const openCheckedKv =
       (error): StoreError => ({ _tag: 'StoreFailed', path, cause: E.toError(error) }),
     )
     if (E.isLeft(damage)) return damage
-    const kv = await openKv(path, { create: false })()
+    const kv = await openKv(path, { create: false, report })()
     if (E.isLeft(kv) || damage.right === undefined) return kv
     const marked = await kv.right.commit(transactionOf([abstentionOp('damaged')]), { sync: true })()
     if (E.isLeft(marked)) {

@@ -12,6 +12,11 @@ export interface ReadCounts {
   readonly disk: number
 }
 
+/** Timers; `after` returns a function that stops its timer. */
+export interface Clock {
+  readonly after: (ms: number, run: () => void) => () => void
+}
+
 export type WriteWatcher = (transactions: readonly Transaction[], isSynced: boolean) => void
 
 export interface Kv {
@@ -38,7 +43,7 @@ export interface Kv {
   readonly watchWrites?: (watcher: WriteWatcher) => void
   /** Empties the block cache, and starts to flush the memtable to an SST file. */
   readonly dropCaches: TE.TaskEither<StoreError, void>
-  /** Rewrites all SST files, to free the space of erased keys. */
+  /** Merges all SST files into the lowest level, to free the space of erased keys. */
   readonly compact: TE.TaskEither<StoreError, void>
   /** The size of the SST files that hold the store's content: without the output of a running compaction, and obsolete files. */
   readonly liveTableBytes: TE.TaskEither<StoreError, number>

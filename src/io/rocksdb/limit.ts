@@ -1,4 +1,4 @@
-/** The sizes of the store's caches and writes. */
+/** The sizes of the store's caches, writes and compactions. */
 
 export interface StoreLimits {
   /** The size of RocksDB's block cache. It has one shard, so that a value of many megabytes fits too. */
@@ -9,6 +9,8 @@ export interface StoreLimits {
   readonly loadedBytesMax: number
   /** The maximum size of a write batch that groups several transactions. RocksDB copies a batch as a whole. */
   readonly groupBytesMax: number
+  /** The dead bytes that are allowed beyond the size of the content, so that a small store is rarely compacted. */
+  readonly deadBytesFree: number
 }
 
 export const STORE_LIMITS: StoreLimits = {
@@ -16,4 +18,5 @@ export const STORE_LIMITS: StoreLimits = {
   memtableBytes: 32 << 20,
   loadedBytesMax: 40 << 20,
   groupBytesMax: 4 << 20,
+  deadBytesFree: 48 << 20,
 }

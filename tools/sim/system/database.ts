@@ -5,7 +5,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { textOf, wireBytes } from '#base/text.ts'
 import { combinedKey, splitKey } from '#ceph/store/key.ts'
-import { erase, eraseRange, type Op, put, transactionOf } from '#ceph/store/transaction.ts'
+import { erase, type Op, put, transactionOf } from '#ceph/store/transaction.ts'
 import type { StoreLimits } from '#io/rocksdb/limit.ts'
 import type { BatchOp, Database } from '#io/rocksdb/rocks-db.ts'
 import { StorePerfCounters } from '#io/rocksdb/store-measures.ts'
@@ -23,8 +23,6 @@ const ENTRY_BYTES = 256
 const POLL_MS = 50
 
 const opOf = (op: BatchOp): Op => {
-  if (op.type === 'deleteRange')
-    return eraseRange(...splitKey(textOf(op.from)), splitKey(textOf(op.until))[1])
   const [prefix, key] = splitKey(textOf(op.key))
   return op.type === 'put' ? put(prefix, key, op.value) : erase(prefix, key)
 }
@@ -84,15 +82,18 @@ export class SimulatedDatabase implements Database {
       this.touch(key, this.around.disk.current.get(...splitKey(key)))
     })
 
-  readonly walk: Database['walk'] = (from, _isUrgent, visit) => () => {
-    const snapshot = this.around.disk.current
-    return this.later(this.readMs(), () => {
-      for (const [key, value] of entriesFrom(snapshot, textOf(from))) {
-        this.touch(key, value)
-        if (!visit(wireBytes(key), value.length)) return
-      }
-    })()
-  }
+  readonly walk: Database['walk'] =
+    ({ from, until }, _isUrgent, visit) =>
+    () => {
+      const snapshot = this.around.disk.current
+      return this.later(this.readMs(), () => {
+        for (const [key, value] of entriesFrom(snapshot, textOf(from))) {
+          if (wireBytes(key).compare(until) >= 0) return
+          this.touch(key, value)
+          if (!visit(wireBytes(key), value.length)) return
+        }
+      })()
+    }
 
   readonly write: Database['write'] =
     (batch, { sync }) =>
@@ -115,7 +116,9 @@ export class SimulatedDatabase implements Database {
 
   readonly liveTableBytes: Database['liveTableBytes'] = () => () => Promise.resolve(E.right(0))
 
-  readonly tableBytesIn: Database['tableBytesIn'] = () => () => Promise.resolve(E.right(0))
+  readonly regions: Database['regions'] = () => () => Promise.resolve(E.right([]))
+
+  readonly availableBytes: Database['availableBytes'] = () => () => Promise.resolve(E.right(Infinity))
 
   readonly dropCaches: Database['dropCaches'] = () =>
     this.later(0, () => {

@@ -213,7 +213,7 @@ const prepareDataDirectory = async (
 ): Promise<void> => {
   await source.copyTo(newDirectory)
   await inScope(async ({ open }) => {
-    const kv = await open(join(newDirectory, STORE), { readOnly: false })
+    const kv = await open(join(newDirectory, STORE), { readOnly: false, report: say })
     await renewStore(kv, source.store, renewal, [], say)
   })
   makeDirectoryPrivate(newDirectory)

@@ -95,7 +95,11 @@ describe('a store with full caches and late loads', () => {
       }
       const write = async (count: number): Promise<void> => {
         for (const transaction of unwritten.splice(0, count)) {
-          await right(kv.commit(transaction, { sync: true }))
+          const written = right(kv.commit(transaction, { sync: true }))
+          // The keys of an erased range are read before the write.
+          if (transaction.ops.some(({ type }) => type === 'eraseRange'))
+            while ((await Promise.race([written, nextTurn('waits')])) === 'waits') held.shift()?.()
+          await written
           view = view.withOldestFlushed()
         }
       }

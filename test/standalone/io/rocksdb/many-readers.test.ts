@@ -82,10 +82,10 @@ describe('a store with many readers', () => {
         done(null, null)
       })
     }
-    const compactLater: typeof compactRange.async = (db, from, fromBytes, until, untilBytes, done) => {
+    const compactLater: typeof compactRange.async = (db, how, from, fromBytes, until, untilBytes, done) => {
       compactions.running += 1
       compactions.all += 1
-      compactRange.async(db, from, fromBytes, until, untilBytes, (failure, result) => {
+      compactRange.async(db, how, from, fromBytes, until, untilBytes, (failure, result) => {
         compactions.running -= 1
         done(failure, result)
       })

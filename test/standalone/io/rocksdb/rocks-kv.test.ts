@@ -182,7 +182,9 @@ describe('rocks-kv', () => {
       for (const [at, transaction] of issued.entries()) if ((bits >> at) % 2 === 1) durable.add(transaction)
       await Promise.all(issued.map((one) => right(kv.commit(one, { sync: durable.has(one) }))))
       assert.deepEqual(written.splice(0), issued)
-      const counts = /Cumulative WAL: (\d+) writes, (\d+) syncs/.exec(library.property(db, 'rocksdb.dbstats'))
+      const counts = /Cumulative WAL: (\d+) writes, (\d+) syncs/.exec(
+        library.property(db, 'rocksdb.dbstats') ?? '',
+      )
       assert.deepEqual(
         { writes: Number(counts?.[1]), syncs: Number(counts?.[2]) },
         expected,

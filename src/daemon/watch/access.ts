@@ -4,9 +4,13 @@
  *
  * Clients send the token as a bearer token, like Prometheus; as the HTTP Basic password with any user name, as browsers do; or in the
  * address, as `?token=`.
+ *
+ * The page itself never sends the token, because another program may get the port of a monitor that has exited. It sends a pass, which opens
+ * only one process of one monitor: the signature of that process's random nonce with the monitor's key. The page has this key, so it can
+ * sign the nonce of the monitor's next process.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { createHash, timingSafeEqual } from 'node:crypto'
+import { createHash, createHmac, timingSafeEqual } from 'node:crypto'
 import { isIP } from 'node:net'
 
 export interface WatchAddress {
@@ -42,6 +46,16 @@ export const parseServedAddress = (text: string, token: string): E.Either<string
 export const pageUrl = (address: string, token: string): string =>
   `http://${address}/${token === '' ? '' : `?token=${encodeURIComponent(token)}`}`
 
+/** As `sign` in page/main.ts. */
+const sign = (key: string, text: string): string =>
+  key && createHmac('sha256', key).update(text).digest('hex')
+
+/** Empty without a token. */
+export const pageKeyOf = (token: string, fsid: string, name: string): string => sign(token, `${fsid} ${name}`)
+
+/** Empty without a key. */
+export const passOf = (key: string, nonce: string): string => sign(key, nonce)
+
 export const printWatchAddress = ({ host, port }: WatchAddress): string =>
   `${isIP(host) === 6 ? `[${host}]` : host}:${port}`
 
@@ -49,14 +63,14 @@ export const printWatchAddress = ({ host, port }: WatchAddress): string =>
  * Where a reader of this monitor's page finds that of a peer, which listens at `page`; undefined if it has none that the reader can reach.
  * All three addresses are IP:PORT.
  */
-export const peerPageUrl = (page: string, peer: string, own: string): string | undefined => {
+export const peerPageUrl = (page: string, peer: string, own: string, pass = ''): string | undefined => {
   const [listening, monitor, self] = [page, peer, own].map((text) =>
     E.getOrElseW(() => undefined)(parseWatchAddress(text)),
   )
   if (listening === undefined || monitor === undefined) return undefined
   if (isLoopback(listening.host) && !isLoopback(monitor.host) && monitor.host !== self?.host) return undefined
   const host = ['0.0.0.0', '::'].includes(listening.host) ? monitor.host : listening.host
-  return pageUrl(printWatchAddress({ host, port: listening.port }), '')
+  return pageUrl(printWatchAddress({ host, port: listening.port }), pass)
 }
 
 /**
@@ -68,12 +82,14 @@ export const isLocalName = (hostHeader: string): boolean => {
   return name === 'localhost' || isLoopback(name)
 }
 
-export const hasToken = (token: string, authorization: string, url = ''): boolean => {
+export const hasToken = (tokens: readonly string[], authorization: string, url = ''): boolean => {
   const [, scheme = '', value = ''] = /^(\S+) (.*)$/.exec(authorization) ?? []
   const password = scheme.toLowerCase() === 'basic' ? passwordOf(value) : value
   // People append a token as it is, and one in base64 may have a `+`, which a form would read as a blank.
   const inUrl = new URLSearchParams(url.replace(/^[^?]*/, '').replaceAll('+', '%2B')).get('token') ?? ''
-  return [password, inUrl].some((given) => timingSafeEqual(digest(given), digest(token)))
+  return [password, inUrl].some((given) =>
+    tokens.some((token) => timingSafeEqual(digest(given), digest(token))),
+  )
 }
 
 /** Extracts the password from base64-encoded `user:password`. */

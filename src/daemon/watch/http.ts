@@ -41,6 +41,9 @@ interface HttpOptions {
   readonly address: WatchAddress
   /** Empty when no token is required. */
   readonly token: string
+  /** The nonce of this process, which anybody may read, and the pass that is accepted beside the token. */
+  readonly nonce: string
+  readonly pass: string
   /** The documents by path; each function gets the request's Accept header. */
   readonly documents: ReadonlyMap<string, (accepted: string) => Promise<Document>>
   /** The path of the stream, and the first events for a new reader. */
@@ -127,10 +130,10 @@ const printEvent = ({ name, data }: StreamEvent): string =>
 const isCrossSite = (headers: IncomingHttpHeaders): boolean =>
   /^(?:cross|same)-site$/.test(String(headers['sec-fetch-site'])) && headers['sec-fetch-mode'] !== 'navigate'
 
-const refuse = (
+const sendText = (
   response: ServerResponse,
   status: number,
-  why: string,
+  text: string,
   extraHeaders: Readonly<Record<string, string>> = {},
 ): void => {
   response.writeHead(status, {
@@ -141,7 +144,7 @@ const refuse = (
     Connection: 'close',
     ...extraHeaders,
   })
-  response.end(`${why}\n`)
+  response.end(`${text}\n`)
 }
 
 const TOKEN_REFUSAL = `the token is missing or wrong
@@ -149,26 +152,30 @@ It is the value of monclave_metrics_token. Enter it as the password, with any us
 For a cluster of monclave run, monclave status prints the whole address.`
 
 const handleRequest = async (
-  { token, documents, stream }: HttpOptions,
+  { token, nonce, pass, documents, stream }: HttpOptions,
   readers: Set<ServerResponse>,
   { method, url = '', headers }: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> => {
   if (token === '' && !isLocalName(headers.host ?? '')) {
-    refuse(response, 403, 'without a token, only requests to localhost are allowed')
+    sendText(response, 403, 'without a token, only requests to localhost are allowed')
     return
   }
-  if (token !== '' && !hasToken(token, headers.authorization ?? '', url)) {
+  if (url === '/nonce') {
+    sendText(response, 200, nonce)
+    return
+  }
+  if (token !== '' && !hasToken([token, pass], headers.authorization ?? '', url)) {
     const challenge = { 'WWW-Authenticate': 'Basic realm="monclave, password: monclave_metrics_token"' }
-    refuse(response, 401, TOKEN_REFUSAL, challenge)
+    sendText(response, 401, TOKEN_REFUSAL, challenge)
     return
   }
   if (isCrossSite(headers)) {
-    refuse(response, 403, 'requests from pages of other sites are not allowed')
+    sendText(response, 403, 'requests from pages of other sites are not allowed')
     return
   }
   if (method !== 'GET' && method !== 'HEAD') {
-    refuse(response, 405, 'this server is read-only', { Allow: 'GET, HEAD' })
+    sendText(response, 405, 'this server is read-only', { Allow: 'GET, HEAD' })
     return
   }
   const [path = ''] = url.split('?', 1)
@@ -177,9 +184,9 @@ const handleRequest = async (
     const { type, text, policy = DENY_ALL_POLICY } = await document(headers.accept ?? '')
     response.writeHead(200, { ...HEADERS, 'Content-Type': type, 'Content-Security-Policy': policy })
     response.end(text)
-  } else if (path !== stream.path) refuse(response, 404, 'not found; try / or /metrics')
-  else if (readers.size >= STREAMS_MAX) refuse(response, 503, `there are already ${STREAMS_MAX} readers`)
-  else if (method === 'HEAD') refuse(response, 405, 'a stream has no end', { Allow: 'GET' })
+  } else if (path !== stream.path) sendText(response, 404, 'not found; try / or /metrics')
+  else if (readers.size >= STREAMS_MAX) sendText(response, 503, `there are already ${STREAMS_MAX} readers`)
+  else if (method === 'HEAD') sendText(response, 405, 'a stream has no end', { Allow: 'GET' })
   else {
     readers.add(response)
     response.once('close', () => readers.delete(response))

@@ -72,7 +72,7 @@ export type LinkState = 'up' | 'down' | 'unknown'
 export interface MonitorView {
   readonly name: string
   readonly address: string
-  /** The address of a peer's status page, without a token; null if none is known that the reader can reach. */
+  /** The address of a peer's status page, with a pass for its process; null if none is known that the reader can reach. */
   readonly pageUrl: string | null
   readonly host: string
   readonly version: string

@@ -6,8 +6,9 @@ import type { Document } from './http.ts'
 // In dist/, the program is in a directory beside this one, and the build has put the script and the style of page/ into the file.
 const FILE = new URL('../watch/page.html', import.meta.url)
 
-export const readPage = (): Document => {
-  const text = readFileSync(FILE, 'utf8')
+/** `key` is that of access.ts, with which the page signs nonces. */
+export const readPage = (key: string): Document => {
+  const text = readFileSync(FILE, 'utf8').replace('<body>', `<body data-key="${key}">`)
   const policy = [
     "default-src 'none'",
     `script-src '${hashOf(text, 'script')}'`,

@@ -47,8 +47,8 @@ const UNPOLLED_PEER: Peer = { report: undefined, lastReplyMs: -Infinity, pending
 
 export class PeerPoller {
   readonly history = new History()
-  /** Where this monitor's status page listens, as IP:PORT. */
-  page: string | undefined
+  /** Where this monitor's status page listens, as IP:PORT, and the nonce of this process. */
+  page: { readonly address: string; readonly nonce: string } | undefined
   private readonly options: PeerPollerOptions
   private readonly peers = new Map<string, Peer>()
   private nextTid = 1n

@@ -20,6 +20,8 @@ const PeerReport = t.readonly(
     phase: t.string,
     /** Where its status page listens, as IP:PORT; undefined if it has none. */
     page: t.union([t.string, t.undefined]),
+    /** The nonce of that page's process, from which a link's pass is made. */
+    pageNonce: t.union([t.string, t.undefined]),
     /** Outside a quorum, `members` is empty and `epoch` is the latest election epoch. */
     quorum: t.readonly(
       t.type({ epoch: t.number, sinceMs: t.number, leader: t.string, members: t.readonlyArray(t.string) }),
@@ -48,13 +50,14 @@ export const parsePeerReport = (data: Buffer): PeerReport | undefined => {
 export const peerReportOf = (
   state: MonitorState,
   { elections, proposals }: History,
-  page?: string,
+  page?: { readonly address: string; readonly nonce: string },
 ): PeerReport => {
   const { quorum, monmap, phase, paxos } = state
   return {
     version: ownMetadata(state).get('ceph_version_short') ?? '',
     phase,
-    page,
+    page: page?.address,
+    pageNonce: page?.nonce,
     quorum: {
       epoch: state.election.epoch,
       sinceMs: elections.find(({ epoch }) => epoch === state.election.epoch)?.atMs ?? 0,

@@ -13,7 +13,7 @@ import { isAway } from '#monitor/detection/peer/access.ts'
 import { whyPreVoteIsOff } from '#monitor/detection/peer/support.ts'
 import { overallHealth, type Health } from '#service/health/status.ts'
 import { claimToShow } from '#service/message/sender.ts'
-import { peerPageUrl } from './access.ts'
+import { pageKeyOf, passOf, peerPageUrl } from './access.ts'
 import { buildClusterView } from './cluster-view.ts'
 import type { History } from './history.ts'
 import { medianCommitMs, mergeElections, mergeProposals } from './merge-reports.ts'
@@ -44,6 +44,8 @@ interface ViewInput {
   /** Undefined while the health cannot be read. */
   readonly health: Health | undefined
   readonly clocks: Clocks
+  /** For the links to peers, which usually have the same. */
+  readonly token?: string
 }
 
 /** Builds the page's data. Lists of events have the newest first. */
@@ -125,7 +127,7 @@ const addressOf = ({ monmap }: MonitorState, rank: number): string => {
 }
 
 const monitorView = (
-  { state, replies, clocks }: ViewInput,
+  { state, replies, clocks, token = '' }: ViewInput,
   rank: number,
   { leader, members }: PeerReport['quorum'],
   report: PeerReport | undefined,
@@ -134,12 +136,13 @@ const monitorView = (
   const name = monmap.ranks[rank] ?? ''
   const metadata = services.monmap.metadata.get(rank)
   const address = addressOf(state, rank)
+  const { page = '', pageNonce } = replies.get(name)?.report ?? {}
+  const pass = pageNonce && passOf(pageKeyOf(token, monmap.fsid, name), pageNonce)
   const skew = timecheck.skews.get(rank)
   return {
     name,
     address,
-    pageUrl:
-      peerPageUrl(replies.get(name)?.report?.page ?? '', address, addressOf(state, state.rank)) ?? null,
+    pageUrl: peerPageUrl(page, address, addressOf(state, state.rank), pass) ?? null,
     host: metadata?.get('hostname') ?? '',
     version: report?.version ?? metadata?.get('ceph_version_short') ?? '',
     role: !members.includes(name) ? 'outside' : name === leader ? 'leader' : 'peon',

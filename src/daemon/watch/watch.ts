@@ -8,6 +8,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
+import { randomUUID } from 'node:crypto'
 import type { RawMessage } from '#ceph/message/raw.ts'
 import { catchMiss, type StoreMiss } from '#ceph/store/read-error.ts'
 import type { ReadCounts } from '#io/rocksdb/kv.ts'
@@ -15,7 +16,7 @@ import type { MonitorState } from '#monitor/core/state.ts'
 import { isAway } from '#monitor/detection/peer/access.ts'
 import { gatherHealth } from '#service/health/gather.ts'
 import type { Health } from '#service/health/status.ts'
-import { parseServedAddress, printWatchAddress, type WatchAddress } from './access.ts'
+import { pageKeyOf, parseServedAddress, passOf, printWatchAddress, type WatchAddress } from './access.ts'
 import type { Step } from './history.ts'
 import { listenHttp, type Document, type HttpServer, type StreamEvent } from './http.ts'
 import { LongSteps, type StepClocks } from './long-steps.ts'
@@ -94,18 +95,23 @@ export class Watch {
 
   /** Starts the HTTP server. Errors: a message for the operator. */
   static open(options: WatchOptions): TE.TaskEither<string, Watch> {
+    const { monmap, config } = options.state()
+    const key = pageKeyOf(options.token, monmap.fsid, config.name)
     return pipe(
       TE.fromEither(parseServedAddress(options.address, options.token)),
       TE.bindTo('address'),
-      TE.bind('page', () => TE.fromEither(E.tryCatch(readPage, String))),
-      TE.flatMap(({ address, page }) => new Watch(options).listen(address, page)),
+      TE.bind('page', () => TE.fromEither(E.tryCatch(() => readPage(key), String))),
+      TE.flatMap(({ address, page }) => new Watch(options).listen(address, page, key)),
     )
   }
 
-  private listen(address: WatchAddress, page: Document): TE.TaskEither<string, Watch> {
+  private listen(address: WatchAddress, page: Document, key: string): TE.TaskEither<string, Watch> {
+    const nonce = randomUUID()
     const server = listenHttp({
       address,
       token: this.options.token,
+      nonce,
+      pass: passOf(key, nonce),
       documents: new Map<string, (accepted: string) => Promise<Document>>([
         ['/', () => Promise.resolve(page)],
         ['/metrics', (accepted) => this.metrics.print(accepted)],
@@ -128,7 +134,10 @@ export class Watch {
         },
         (listening) => {
           this.server = listening
-          this.options.poller.page = printWatchAddress({ ...address, port: listening.port })
+          this.options.poller.page = {
+            address: printWatchAddress({ ...address, port: listening.port }),
+            nonce,
+          }
           return this
         },
       ),
@@ -210,6 +219,7 @@ export class Watch {
       replies: poller.replies(),
       health: this.readHealth(state),
       clocks: clocks(),
+      token: this.options.token,
     }
     return { data: JSON.stringify(buildView(input)) }
   }

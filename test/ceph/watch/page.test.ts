@@ -1,6 +1,10 @@
 /** Tests the status page of a monitor in a browser, also while the leader of its quorum is killed. */
 import assert from 'node:assert/strict'
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { Browser, Page } from 'playwright-core'
+import { portProblem } from '#toolkit/launch/process/monitor-process.ts'
 import { haveBrowser, startBrowser } from '#tools/harness/real/browser.ts'
 import { Links, linkSettings } from '#tools/harness/real/links.ts'
 import { wholeQuorum } from '#tools/harness/real/mon-status.ts'
@@ -192,6 +196,73 @@ describe('the status pages on both sides of a partition', () => {
       cluster.stop()
     }
   })
+})
+
+describe('the status page of a monitor with a token', () => {
+  for (const way of ['in its address', 'as a password'])
+    it(`sends nothing of use to the next programs on the ports, and recovers, with the token ${way}`, async function () {
+      if (!haveCeph() || !haveBrowser()) this.skip()
+      const [names, token] = [['a', 'b', 'c'], 'secret']
+      const urlOf = (rank: number): string => `http://127.0.0.1:${PAGE_PORT + rank}`
+      const pages = names.flatMap((name, i) => [`[mon.${name}]`, `monclave metrics addr = ${PAGE_PORT + i}`])
+      const cluster = startQuorum(
+        PORT,
+        ['ours', 'ours', 'ours'],
+        [`monclave metrics token = ${token}`, ...pages],
+      )
+      const browser = await startBrowser()
+      const received: { readonly url: string; readonly authorization: string }[] = []
+      // It offers the nonce of a monitor that runs, and then asks for a password.
+      const mocks = [0, 1].map(() =>
+        createServer(({ url = '', headers: { authorization = '' } }, response) => {
+          received.push({ url, authorization })
+          if (url === '/nonce')
+            void fetch(`${urlOf(2)}/nonce`).then(async (reply) => response.end(await reply.text()))
+          else
+            response
+              .writeHead(url.startsWith('/events') ? 401 : 200, { 'WWW-Authenticate': 'Basic realm="r"' })
+              .end()
+        }),
+      )
+      const closeMocks = () => mocks.forEach((mock) => mock.close().closeAllConnections())
+      try {
+        await waitForQuorum(cluster)
+        const isPassword = way === 'as a password'
+        const page = await browser.newPage(
+          isPassword ? { httpCredentials: { username: 'u', password: token, origin: urlOf(0) } } : {},
+        )
+        await page.goto(`${urlOf(0)}/${isPassword ? '' : `?token=${token}`}`)
+        await page.locator('#monitors tr', { hasText: /\d ms/ }).nth(2).waitFor()
+        assert.doesNotMatch(page.url(), /secret/)
+        await page.reload()
+        await page.locator('#monitors tr', { hasText: /\d ms/ }).nth(2).waitFor()
+        cluster.kill(['a', 'b'])
+        const linkTo = async (name: string) =>
+          (await page.getByRole('alert').getByRole('link', { name }).getAttribute('href'))!
+        assert.equal((await fetch(await linkTo('mon.c'))).status, 200)
+        for (const [i, mock] of mocks.entries()) {
+          while ((await portProblem(PAGE_PORT + i)) !== undefined) await sleep(50)
+          await once(mock.listen(PAGE_PORT + i, '127.0.0.1'), 'listening')
+        }
+        await fetch(await linkTo('mon.b'))
+        await page.getByText('refuses this page’s token').first().waitFor()
+        closeMocks()
+        for (const name of ['a', 'b']) cluster.start(name)
+        await page.locator('h1', { hasText: '3 of 3 in quorum' }).waitFor()
+        assert.ok(received.filter(({ url }) => url.includes('token=')).length >= 2)
+        for (const { url, authorization } of received.filter((request) => request.url !== '/nonce'))
+          for (const rank of [0, 1, 2])
+            assert.equal((await fetch(urlOf(rank) + url, { headers: { authorization } })).status, 401)
+        assert.deepEqual(
+          received.filter(({ authorization }) => authorization !== ''),
+          [],
+        )
+      } finally {
+        closeMocks()
+        await browser.close()
+        cluster.stop()
+      }
+    })
 })
 
 describe('the status page of a monitor in a quorum with Ceph’s monitors', () => {

@@ -81,13 +81,8 @@ const showBroken = (monitors: View['monitors'], tree: OsdTree | undefined): void
 const muteWords = ({ code, text, untilMs }: NonNullable<View['health']>['muted'][number]): string =>
   `${code}${untilMs === null ? '' : ` until ${timeOf(untilMs)}`}${text && `: ${text}`}`
 
-/** This page's token is passed on only to a page of the same machine. */
-const pageLink = ({ name, pageUrl }: MonitorView): readonly (readonly Child[])[] => {
-  if (pageUrl === null) return []
-  const { hostname, host } = new URL(pageUrl)
-  const href = pageUrl + (hostname === location.hostname ? location.search : '')
-  return [[html('a', { href }, `mon.${name} at ${host}`)]]
-}
+const pageLink = ({ name, pageUrl }: MonitorView): readonly (readonly Child[])[] =>
+  pageUrl === null ? [] : [[html('a', { href: pageUrl }, `mon.${name} at ${new URL(pageUrl).host}`)]]
 
 export const showHeader = (view: View, tree: OsdTree | undefined): void => {
   const { self, nowMs, fsid, health, outage } = view

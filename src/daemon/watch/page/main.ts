@@ -1,4 +1,7 @@
 /** The entry point of the status page: reads the monitor's stream of events, and notices when it stops. */
+import { hmac } from '@noble/hashes/hmac.js'
+import { sha256 } from '@noble/hashes/sha2.js'
+import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js'
 import type { OsdTree, View } from '../page-data.ts'
 import { setText } from './dom.ts'
 import { showHeader, showLost } from './header.ts'
@@ -11,7 +14,10 @@ const SILENCE_MS = 4000
 const RETRY_MS = 2000
 /** An ordinary election ends within this time, and is not shown as an outage. */
 const ELECTION_MS = 1000
-const STREAM = `/events${location.search}`
+/** Empty if the monitor has no token; see ../access.ts. */
+const KEY = document.body.dataset['key'] ?? ''
+/** A browser would add the token that was entered as a password. */
+const CREDENTIALS = KEY === '' ? 'same-origin' : 'omit'
 const SILENT = 'does not reply'
 const REFUSALS: Readonly<Record<number, string>> = {
   401: 'refuses this page’s token: open the page again with the current one',
@@ -20,14 +26,11 @@ const REFUSALS: Readonly<Record<number, string>> = {
 
 let last: View | undefined
 let tree: OsdTree | undefined
-let events: EventSource | undefined
+let connection: AbortController | undefined
 let timer: number | undefined
 /** Whether the page shows a working quorum. */
 let showsQuorum = false
 let outageTimer: number | undefined
-
-// The monitor that has served this script writes the events, from the same types.
-const dataOf = <A>({ data }: MessageEvent<string>): A => JSON.parse(data) as A
 
 const stopShowingQuorum = (): void => {
   showsQuorum = false
@@ -42,7 +45,7 @@ const lose = (problem: string): void => {
 
 const disconnect = (): void => {
   clearTimeout(timer)
-  events?.close()
+  connection?.abort()
 }
 
 const retryLater = (problem: string): void => {
@@ -76,28 +79,53 @@ const show = (view: View): void => {
   else outageTimer ??= setTimeout(() => draw(last ?? view), ELECTION_MS)
 }
 
-/** An `EventSource` does not tell the status with which it was refused. */
-const explainRefusal = async (source: EventSource): Promise<void> => {
-  const response = await fetch(STREAM, { method: 'HEAD', signal: AbortSignal.timeout(RETRY_MS) }).catch(
-    () => undefined,
-  )
-  if (events === source && !document.hidden) retryLater(REFUSALS[response?.status ?? 0] ?? SILENT)
+/** The browser's own cryptography is missing in a page that comes from another machine without TLS. */
+const sign = (nonce: string): string => bytesToHex(hmac(sha256, utf8ToBytes(KEY), utf8ToBytes(nonce)))
+
+/** Returns the query with a pass for the process that listens now. It also replaces the token in the page's address, which a reload would send. */
+const renewPass = async (signal: AbortSignal | null): Promise<string> => {
+  if (KEY === '') return ''
+  const nonce = await (await fetch('/nonce', { signal, credentials: CREDENTIALS })).text()
+  const query = `?token=${sign(nonce.trim())}`
+  history.replaceState(null, '', query + location.hash)
+  document.getElementById('metrics')?.setAttribute('href', `/metrics${query}`)
+  return query
+}
+
+const onEvent = (event: string): void => {
+  // The monitor that has served this script writes the events, from the same types.
+  const data: unknown = JSON.parse(event.slice(event.indexOf('{')))
+  if (event.startsWith('event: osds')) showOsds((tree = data as OsdTree))
+  else show(data as View)
+}
+
+/** Returns why the stream has ended. An `EventSource` could not omit the password, and does not tell the status with which it was refused. */
+const readEvents = async (signal: AbortSignal): Promise<string> => {
+  const { ok, status, body } = await fetch(`/events${await renewPass(signal)}`, {
+    signal,
+    credentials: CREDENTIALS,
+  })
+  if (!ok || body === null) return REFUSALS[status] ?? SILENT
+  const reader = body.pipeThrough(new TextDecoderStream()).getReader()
+  let rest = ''
+  for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
+    const events = (rest + chunk.value).split('\n\n')
+    rest = events.pop() ?? ''
+    events.forEach(onEvent)
+  }
+  return SILENT
 }
 
 const connect = (): void => {
   disconnect()
-  const source = new EventSource(STREAM)
-  events = source
+  const { signal } = (connection = new AbortController())
   expectView()
-  source.addEventListener('message', (event: MessageEvent<string>) => show(dataOf<View>(event)))
-  source.addEventListener('osds', (event: MessageEvent<string>) => {
-    tree = dataOf<OsdTree>(event)
-    showOsds(tree)
-  })
-  source.addEventListener('error', () => {
-    if (source.readyState === EventSource.CLOSED) void explainRefusal(source)
-    else retryLater(SILENT)
-  })
+  void readEvents(signal)
+    .catch((error: unknown) => {
+      if (!signal.aborted) console.warn(error)
+      return SILENT
+    })
+    .then((problem) => signal.aborted || retryLater(problem))
 }
 
 /** A browser opens only six connections to a server, so a hidden tab gives up its own. */
@@ -109,6 +137,7 @@ const followVisibility = (): void => {
   }
 }
 
-document.getElementById('metrics')?.setAttribute('href', `/metrics${location.search}`)
+// A hidden tab does not connect. If this fails, its first connection reports that.
+if (document.hidden) renewPass(null).catch(() => undefined)
 document.addEventListener('visibilitychange', followVisibility)
 followVisibility()

@@ -35,7 +35,7 @@ export const withDaemons = async <A>(
     const programs = valueOf(await findPrograms(undefined, ['mgr', 'osd', 'mds']))
     const screen = { print: say, setStatus: () => undefined }
     const bringUpRest = bringUpDaemons(
-      { cluster, group, screen, startedMs },
+      { launcher: { cluster, group }, screen, startedMs },
       { programs, daemons, store: STORE },
     )
     await waitForQuorum(cluster)

@@ -10,7 +10,7 @@ import {
   type LocalCluster,
   type LocalMonitor,
   mkfsOptions,
-  FORGET_STALLS,
+  LOCAL_DEFAULTS,
 } from '#toolkit/launch/local-cluster.ts'
 import { type Client, connect } from '#toolkit/library/client.ts'
 import { decoded } from '../harness/decoded.ts'
@@ -64,7 +64,7 @@ export class Machines {
         `NODE_OPTIONS=--require=${clock}`,
       ],
       expectDefined(this.programs[rank] ?? this.programs[0], 'a program'),
-      ...['-f', '-i', name, '-c', this.cluster.conf, FORGET_STALLS, ...mkfsOptions(this.cluster)],
+      ...['-f', '-i', name, '-c', this.cluster.conf, ...LOCAL_DEFAULTS, ...mkfsOptions(this.cluster)],
     ]
     this.processes.start(name, onHost(rank, ['unshare', args]))
   }

@@ -12,12 +12,12 @@ type AdminClientError = {
 /** How long to wait for a reply. */
 const REPLY_TIMEOUT_MS = 30_000
 
-/** Tells a process that hangs from one that does not run: the kernel still accepts connections for it, until its backlog is full. */
+/** Tells a process that hangs, or that may not be asked, from one that does not run. The kernel still accepts connections for one that hangs. */
 export const describeSilence = (path: string): Promise<'does not reply' | 'not running'> =>
   new Promise((resolve) => {
     const socket = connect(path, () => socket.destroy())
     socket.once('error', ({ code }: NodeJS.ErrnoException) =>
-      resolve(code === 'EAGAIN' ? 'does not reply' : 'not running'),
+      resolve(code === 'ENOENT' || code === 'ECONNREFUSED' ? 'not running' : 'does not reply'),
     )
     socket.once('close', () => resolve('does not reply'))
   })

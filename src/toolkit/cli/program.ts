@@ -8,8 +8,8 @@ import { MONCLAVE_VERSION } from '#io/version.ts'
 import { recoverCommand } from '../backup/recover/command.ts'
 import { restoreCommand } from '../backup/restore/command.ts'
 import { vaultCommand } from '../backup/vault/command.ts'
-import { runsInItsDirectory, findCluster, type LocalCluster } from '../launch/local-cluster.ts'
-import { directoryOf, directoryOption } from './cluster/cluster-directory.ts'
+import { runsInItsDirectory, findCluster, isUnstartedCopy } from '../launch/local-cluster.ts'
+import { directoryOf, directoryOption, launchedIn } from './cluster/cluster-directory.ts'
 import { daemonCommands } from './cluster/daemon-command.ts'
 import { envCommand } from './cluster/env-command.ts'
 import { faultCommands } from './cluster/fault-commands.ts'
@@ -50,8 +50,8 @@ export const monclave = (finish: (code: number) => void): Command => {
     .description('show the monitors, daemons, faults, pools and addresses of a running cluster')
     .addOption(directoryOption())
     .action(async (_: unknown, command: Command) => {
-      const cluster = findClusterOrReport(directoryOf(command))
-      finish(cluster === undefined ? 1 : await showStatus(cluster, write))
+      const { cluster, launched } = await shownClusterOf(command)
+      finish(await showStatus(cluster, launched, write))
     })
   addWaitAndStop(program, finish)
   program.addCommand(envCommand(finish))
@@ -63,8 +63,7 @@ export const monclave = (finish: (code: number) => void): Command => {
     .description('show the monitors of a running cluster, updated every two seconds')
     .addOption(directoryOption())
     .action(async (_: unknown, command: Command) => {
-      const cluster = findClusterOrReport(directoryOf(command))
-      finish(cluster === undefined ? 1 : await top(cluster))
+      finish(await top((await shownClusterOf(command)).cluster))
     })
   program.addCommand(fetchCommand(finish, write, writeError))
   program
@@ -154,35 +153,45 @@ const addReport = (program: Command, finish: (code: number) => void): void => {
 
 /** Adds the commands for a cluster that runs in the background. */
 const addWaitAndStop = (program: Command, finish: (code: number) => void): void => {
+  const report = (result: E.Either<string, unknown>): void => {
+    if (E.isLeft(result)) writeError(result.left)
+    finish(E.isLeft(result) ? 1 : 0)
+  }
   program
     .command('wait')
     .description('wait until pools can be created in a cluster that `run` is starting')
     .addOption(directoryOption())
     .option('-t, --timeout <seconds>', 'how long to wait at most', '300')
     .action(async ({ timeout }: { timeout: string }, command: Command) => {
-      const directory = directoryOf(command, { followsRun: true })
+      const directory = await directoryOf(command, { followsRun: true })
       const seconds = Number(timeout)
-      if (!(seconds >= 0)) write(`--timeout ${timeout}: not a number of seconds`, STDERR)
-      finish(seconds >= 0 ? await awaitCluster(directory, seconds, writeError) : 1)
+      report(
+        seconds >= 0
+          ? await awaitCluster(directory, seconds)
+          : E.left(`--timeout ${timeout}: not a number of seconds`),
+      )
     })
   program
     .command('stop')
     .description('stop a cluster that `run` has started, and keep its data')
     .addOption(directoryOption())
     .action(async (_: unknown, command: Command) => {
-      finish(await stopCluster(directoryOf(command, { followsRun: true }), writeError))
+      report(await stopCluster(await directoryOf(command, { followsRun: true }), writeError))
     })
 }
 
-/** Returns the cluster in `directory`. If there is none, prints an error and returns undefined. */
-const findClusterOrReport = (directory: string): LocalCluster | undefined => {
-  const cluster = findCluster(directory)
-  if (E.isLeft(cluster) || cluster.right === undefined)
-    writeError(E.isLeft(cluster) ? cluster.left : `there is no cluster in ${directory}`)
-  else if (runsInItsDirectory(cluster.right)) return cluster.right
-  else
-    writeError(
-      `${directory} has no cluster of monclave run; ask its monitors with: monclave ceph -c ${shellQuote(cluster.right.conf)} -s`,
+/** The cluster that a command names, and what its launcher has started, if it runs. Ends the program if there is none. */
+const shownClusterOf = async (command: Command) => {
+  const named = await directoryOf(command)
+  const launched = await launchedIn(named, command)
+  const directory = launched?.directory ?? named
+  const fail = (text: string): never => command.error(printable(text))
+  const cluster = E.getOrElseW(fail)(findCluster(directory)) ?? fail(`there is no cluster in ${directory}`)
+  if (!runsInItsDirectory(cluster))
+    fail(
+      `${directory} has no cluster of monclave run; ask its monitors with: monclave ceph -c ${shellQuote(cluster.conf)} -s`,
     )
-  return undefined
+  // With hard links, a copy has the sockets of its original.
+  if (isUnstartedCopy(cluster)) fail(`no cluster is running in ${directory}, which is a copy`)
+  return { cluster, launched }
 }

@@ -29,7 +29,7 @@ import { askEach, isPgId, joinOutputs, monitorsNamed, notAMonitorOutput, ping } 
 import type { Timeouts } from './link-options.ts'
 import { type MonReply, type MonSession, withSession } from './mon-session.ts'
 import { type MonTarget, resolveMonTarget } from './mon-target.ts'
-import { isStopped } from './run-file.ts'
+import { isStopped } from './is-stopped.ts'
 
 export type { CommandOutput }
 

@@ -93,7 +93,7 @@ export const cephVariables = (
 
 /** The shell commands that select the cluster. */
 export const shellCommands = (cluster: ClusterFiles): readonly string[] => [
-  'unset CEPH_ARGS CEPH_KEYRING',
+  'unset CEPH_ARGS CEPH_KEYRING CEPH_CLIENT_ID',
   `export CEPH_CONF=${shellQuote(cluster.conf)}`,
   ...(existsSync(toolsDirectory(cluster))
     ? [`export PATH=${shellQuote(toolsDirectory(cluster))}:"$PATH"`]

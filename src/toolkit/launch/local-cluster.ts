@@ -44,7 +44,8 @@ import { now } from '#io/os/clock.ts'
 import { replaceFileSync } from '#io/os/replace-file.ts'
 import { trySystemCall } from '#io/os/system-error.ts'
 import { FIRST_MAP_FILE } from '../simulation/plan.ts'
-import { type Settings, withQuotes, withSettings } from './setting/settings.ts'
+import { inodeOf } from './control/launcher-socket.ts'
+import { confValue, type Settings, withQuotes, withSettings } from './setting/settings.ts'
 
 export interface LocalMonitor {
   readonly name: string
@@ -132,8 +133,11 @@ export const mkfsOptions = (cluster: LocalCluster): readonly string[] => [
  */
 export const TEST_OPTIONS: readonly string[] = ['--default-mon-allow-pool-delete=true']
 
-/** A test that injects one fault after another expects a fast failover each time, and good health in between. */
-export const FORGET_STALLS = '--default-monclave-probation-max=1'
+/**
+ * The defaults of Monclave's monitors in any local cluster. A test that injects one fault after another expects a fast failover each time,
+ * and good health in between. A test also makes epochs faster than a real cluster should.
+ */
+export const LOCAL_DEFAULTS = ['--default-monclave-probation-max=1', '--default-monclave-limit-epochs=false']
 
 const makeLocalCluster = (
   directory: string,
@@ -217,6 +221,13 @@ export const socketProblem = (
 /** False for the files of `monclave new`, whose monitors run on other machines. */
 export const runsInItsDirectory = ({ conf }: ClusterFiles): boolean =>
   E.exists((text: string) => /^run[ _-]dir *=/m.test(text))(trySystemCall(() => readFileSync(conf, 'utf8')))
+
+/** Whether the cluster's ceph.conf still names another directory that exists. */
+export const isUnstartedCopy = (cluster: ClusterFiles): boolean => {
+  const socket = confValue(cluster, 'admin_socket')
+  const original = socket === undefined ? undefined : inodeOf(dirname(socket))
+  return original !== undefined && original !== inodeOf(cluster.directory)
+}
 
 const MON_DATA = /^mon data = "?(.+)\/mon\.\$id"?$/m
 
@@ -315,7 +326,6 @@ osd memory target = 1G
 mds cache memory limit = 1G
 mon data avail warn = 10
 monclave data avail enough = 10G
-monclave limit epochs = false
 mgr initial modules = iostat nfs
 rgw thread pool size = 32
 

@@ -2,7 +2,6 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { shellQuote } from '#base/shell-quote.ts'
 import { portOf } from '#ceph/codec/type/entity-addr.ts'
-import { launcherPidOf } from '../client/run-file.ts'
 import { type CephMonitor, createCephMonitors, forCephMon } from './ceph/ceph-monitor.ts'
 import { claimDirectory } from './claim.ts'
 import {
@@ -12,12 +11,14 @@ import {
   findFreePortBase,
   PORT_MIN,
 } from './cluster-location.ts'
-import { isUnstartedCopy } from './control/launcher-socket.ts'
 import { lossProblemOfCluster } from './daemon/memstore.ts'
 import { type Commands, firstCommandsOf } from './first-commands.ts'
+import { moveGateway } from './gateway/gateway-client.ts'
+import type { GatewayOptions } from './gateway/gateway-options.ts'
 import {
   createCluster,
   findCluster,
+  isUnstartedCopy,
   portsOf,
   relocateCluster,
   type ClusterSpec,
@@ -41,6 +42,7 @@ export interface ClusterRequest {
   readonly pools: readonly string[]
   /** Undefined for Monclave's monitors. */
   readonly cephMon: CephMonitor | undefined
+  readonly gateway: GatewayOptions | undefined
 }
 
 /** How the command line and the library differ. */
@@ -81,7 +83,7 @@ export const prepareCluster = async (
       runningAlready(
         request.directory,
         'it has not been stopped',
-        'Stop it in the program that has started it',
+        `To stop it: monclave stop --dir ${shellQuote(request.directory)}`,
       ),
     )
   const found = findCluster(request.directory)
@@ -105,10 +107,7 @@ export const prepareCluster = async (
 }
 
 const runningAlready = (directory: string, evidence: string, remedy: string): string =>
-  `the cluster in ${directory} is running already: ${evidence}.\n` +
-  (launcherPidOf(directory) === undefined
-    ? remedy
-    : `To stop it: monclave stop --dir ${shellQuote(directory)}`)
+  `the cluster in ${directory} is running already: ${evidence}.\n${remedy}`
 
 const create = async (
   request: ClusterRequest,
@@ -128,7 +127,7 @@ const create = async (
 }
 
 const reuse = async (
-  { monitors, port, directory, kind, cephMon }: ClusterRequest,
+  { monitors, port, directory, kind, cephMon, gateway }: ClusterRequest,
   launcher: Launcher,
   cluster: LocalCluster,
 ): Promise<E.Either<string, LocalCluster>> => {
@@ -139,7 +138,7 @@ const reuse = async (
       `${directory} already has a cluster of ${cluster.monitors.length} with ports from ${firstPort ?? 0}; ` +
         `start it without ${launcher.optionNames}, or create another in a different directory`,
     )
-  const isCopy = isUnstartedCopy(directory)
+  const isCopy = isUnstartedCopy(cluster)
   const statuses = await Promise.all(cluster.monitors.map((monitor) => queryMonitorStatus(monitor)))
   const running = statuses.find((status) => status !== undefined)
   if (running !== undefined) {
@@ -154,6 +153,10 @@ const reuse = async (
     port === 0 || (isCopy && (port ?? launcher.defaultPort) === undefined && portError !== undefined)
   const moves = (mayMove && (isCopy || portError !== undefined)) || isMoving(cluster)
   if (portError !== undefined && !moves) return E.left(`${portError}; ${launcher.movePortsHint}`)
+  const separated = isCopy
+    ? await moveGateway(cluster, moves ? gateway?.port : undefined)
+    : E.right(undefined)
+  if (E.isLeft(separated)) return separated
   const formerDirectory = relocateCluster(cluster, launcher)
   if (E.isLeft(formerDirectory)) return formerDirectory
   if (formerDirectory.right !== undefined)

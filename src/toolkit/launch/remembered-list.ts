@@ -1,4 +1,4 @@
-/** The lists in a cluster's directory that a reset returns to: the pools and buckets that any start has named, one on each line. */
+/** The lists in a cluster's directory that a reset returns to: the pools and buckets that any start has named, and the OSDs' first places, one on each line. */
 import * as E from 'fp-ts/lib/Either.js'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -6,7 +6,12 @@ import { replaceFileSync } from '#io/os/replace-file.ts'
 import { trySystemCall } from '#io/os/system-error.ts'
 import type { ClusterFiles } from './local-cluster.ts'
 
-const FILES = { pools: 'monclave.pools', buckets: 's3.buckets' }
+const FILES = { pools: 'monclave.pools', buckets: 's3.buckets', places: 'monclave.places' }
+
+/** An empty file that exists from the beginning of a reset to its end. */
+export const resetMarker = ({ directory }: ClusterFiles): string => join(directory, 'monclave.resetting')
+
+export const isResetUnfinished = (cluster: ClusterFiles): boolean => existsSync(resetMarker(cluster))
 
 /** Errors: a message for the user. */
 export const readList = (

@@ -7,17 +7,19 @@ import { printable } from '#base/text.ts'
 export interface Screen {
   /** Adds a permanent line. */
   readonly print: (text: string) => void
+  /** Adds a permanent line about a failure. */
+  readonly printError: (text: string) => void
   /** Replaces the status line; prints nothing without a terminal. */
   readonly setStatus: (text: string) => void
 }
 
 const COLUMNS_DEFAULT = 80
 
-export const createScreen = (fd: number, columns: () => number | undefined): Screen => {
+export const createScreen = (fd: number, columns: () => number | undefined, errorFd = 2): Screen => {
   let statusLength = 0
   // Ignore write errors: the reader may have closed the pipe, which must not crash this program.
-  const write = (text: string): void => {
-    E.tryCatch(() => writeSync(fd, text), String)
+  const write = (text: string, to = fd): void => {
+    E.tryCatch(() => writeSync(to, text), String)
   }
   const clear = (): void => {
     if (statusLength > 0) write(`\r${' '.repeat(statusLength)}\r`)
@@ -27,6 +29,10 @@ export const createScreen = (fd: number, columns: () => number | undefined): Scr
     print: (text) => {
       clear()
       write(`${printable(text)}\n`)
+    },
+    printError: (text) => {
+      clear()
+      write(`${printable(text)}\n`, errorFd)
     },
     setStatus: (text) => {
       if (!isatty(fd)) return
@@ -40,10 +46,7 @@ export const createScreen = (fd: number, columns: () => number | undefined): Scr
 }
 
 /** The same screen, which also returns its last status line. */
-export const rememberingStatus = ({
-  print,
-  setStatus,
-}: Screen): Screen & { readonly status: () => string } => {
+export const rememberingStatus = ({ print, setStatus }: Pick<Screen, 'print' | 'setStatus'>) => {
   let status = ''
-  return { print, setStatus: (text) => setStatus((status = text)), status: () => status }
+  return { print, setStatus: (text: string) => setStatus((status = text)), status: () => status }
 }

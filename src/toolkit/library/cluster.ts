@@ -5,10 +5,10 @@ import { expectDefined, invariant } from '#base/assert.ts'
 import { printAddrvec } from '#ceph/codec/type/entity-addr.ts'
 import { describeSystemError } from '#io/os/system-error.ts'
 import { needsMonclave } from '../launch/ceph/ceph-monitor.ts'
-import { listenForControl } from '../launch/control/launcher.ts'
+import { Launcher } from '../launch/control/launcher.ts'
 import type { DaemonRequest } from '../launch/daemon/daemon-plan.ts'
 import { covers } from '../launch/gateway/certificates.ts'
-import { clientVariables, gatewayAccess, portOf, REGION, tlsFile } from '../launch/gateway/gateway-client.ts'
+import { clientVariables, portOf, REGION, tlsFile } from '../launch/gateway/gateway-client.ts'
 import type { LocalMonitor } from '../launch/local-cluster.ts'
 import type { PreparedCluster } from '../launch/prepare-cluster.ts'
 import { queryMonitorStatus } from '../launch/process/monitor-process.ts'
@@ -35,8 +35,7 @@ interface ClusterParts extends ClusterSetup {
   readonly group: ProcessGroup
   readonly members: readonly Member[]
   readonly client: Client
-  readonly reset: () => Promise<E.Either<string, void>>
-  readonly stopListening: () => Promise<unknown>
+  readonly launcher: Launcher
 }
 
 const loadOsdFaults = () => import('../launch/daemon/osd-faults.ts')
@@ -59,8 +58,13 @@ export const runCluster = async (
   if ((inProcess || setup.cephMon !== undefined) && isTemporary)
     void group.run({ name: 'directory', log: files.directory, child: removeOnExit(files.directory) })
   for (const member of members) member.start()
+  const launcher = new Launcher(files, group, {
+    stop: () =>
+      E.left(`the cluster in ${files.directory} belongs to process ${process.pid}; stop it in that program`),
+    beforeReset: () => members.forEach((member) => member.forgetCutOff()),
+  })
   const startDaemons =
-    request && (await import('./daemons.ts')).prepareRequestedDaemons(prepared, group, request, pools)
+    request && (await import('./daemons.ts')).prepareRequestedDaemons(prepared, launcher, request, pools)
   const exitedMember = (): Member | undefined => members.find(({ isRunning }) => !isRunning)
   const [firstMonitor] = files.monitors
   // The other monitors are queried only after the first one reports a full quorum: each query delays a monitor that is starting.
@@ -79,29 +83,15 @@ export const runCluster = async (
       )()
     : E.left(describeNoQuorum(exitedMember()?.monitor ?? files.monitors[0]))
   const daemonsStarted = E.isLeft(client) || startDaemons === undefined ? client : await startDaemons()
-  const reset = async (): Promise<E.Either<string, void>> => {
-    for (const member of members) member.forgetCutOff()
-    return (await import('../launch/control/reset.ts')).resetCluster(files, group)
+  const listening = E.isLeft(daemonsStarted) ? daemonsStarted : await launcher.listening
+  if (E.isRight(client) && E.isRight(listening)) {
+    launcher.enter('ready')
+    return E.right(new RunningCluster({ ...prepared, group, members, client: client.right, launcher }))
   }
-  const stop = () =>
-    E.left(`the cluster in ${files.directory} belongs to process ${process.pid}; stop it in that program`)
-  const listening = E.isLeft(daemonsStarted)
-    ? daemonsStarted
-    : await listenForControl(files.directory, { group, reset, stop })
-  if (E.isRight(client) && E.isRight(listening))
-    return E.right(
-      new RunningCluster({
-        ...prepared,
-        group,
-        members,
-        client: client.right,
-        reset,
-        stopListening: listening.right,
-      }),
-    )
   if (E.isRight(client)) await client.right.close()
   group.killAll()
   await group.stop()
+  await launcher.close()
   release()
   return E.flatMap(listening, () => E.left('not all parts of the cluster are running'))
 }
@@ -132,7 +122,7 @@ class RunningCluster implements Cluster {
     const { files, client } = parts
     this.parts = parts
     this.conf = files.conf
-    this.env = clientVariables(files)
+    this.env = clientVariables(parts.launcher.served)
     this.warnings = parts.warnings
     this.keyring = files.keyring
     this.fsid = files.fsid
@@ -144,7 +134,10 @@ class RunningCluster implements Cluster {
   }
 
   readonly s3 = (): S3Config => {
-    const access = expectDefined(gatewayAccess(this.parts.files), 'a gateway, which the option rgw starts')
+    const access = expectDefined(
+      this.parts.launcher.gateway?.access,
+      'a gateway, which the option rgw starts',
+    )
     return {
       endpoint: access.url,
       region: REGION,
@@ -155,7 +148,7 @@ class RunningCluster implements Cluster {
   }
 
   readonly trustGateway = (): void => {
-    const access = gatewayAccess(this.parts.files)
+    const access = this.parts.launcher.gateway?.access
     if (access?.ca === undefined) return
     const hasName = (host: string): boolean => covers(tlsFile(this.parts.files, 'rgw.pem'), host)
     this.endTrust ??= trustAtPort(portOf(access), { ca: access.ca, hasName })
@@ -167,11 +160,11 @@ class RunningCluster implements Cluster {
 
   readonly start = async (name: string): Promise<void> => {
     if (!this.isDaemon(name)) return this.startMonitor(this.member(name))
-    const { group, files } = this.parts
+    const { group, launcher } = this.parts
     if (group.isPaused(name)) await Promise.reject(new Error(`${name} is paused; resume it`))
     await unwrapTask(() => group.start(name))
     const { awaitDaemon } = await import('../launch/daemon/daemon-control.ts')
-    await unwrapTask(() => awaitDaemon(files, name, () => Promise.resolve(group.isRunning(name))))
+    await unwrapTask(() => awaitDaemon(launcher.served, name, () => Promise.resolve(group.isRunning(name))))
   }
 
   private async startMonitor(member: Member): Promise<void> {
@@ -203,10 +196,10 @@ class RunningCluster implements Cluster {
 
   readonly resume = async (name: string): Promise<void> => {
     if (!this.isDaemon(name)) return unwrapTask(() => this.member(name).resume())
-    const { group, files } = this.parts
+    const { group, launcher } = this.parts
     await unwrapTask(TE.fromEither(group.resume(name)))
     const { awaitResumed } = await import('../launch/daemon/daemon-control.ts')
-    await unwrapTask(() => awaitResumed(files, name, () => Promise.resolve(group.isRunning(name))))
+    await unwrapTask(() => awaitResumed(launcher.served, name, () => Promise.resolve(group.isRunning(name))))
   }
 
   readonly slow = (osd: string, seconds: number): Promise<void> =>
@@ -218,10 +211,12 @@ class RunningCluster implements Cluster {
   readonly waitClean = (seconds?: number): Promise<void> =>
     unwrapTask(async () => (await loadOsdFaults()).waitClean(this.parts.files, seconds))
 
-  readonly reset = (): Promise<void> => unwrapTask(this.parts.reset)
+  readonly reset = async (): Promise<void> => void (await unwrapTask(() => this.parts.launcher.reset()))
 
   readonly resetS3 = (): Promise<void> =>
-    unwrapTask(async () => (await import('../launch/gateway/gateway-buckets.ts')).resetS3(this.parts.files))
+    unwrapTask(async () =>
+      (await import('../launch/gateway/gateway-buckets.ts')).resetS3(this.parts.launcher.served),
+    )
 
   readonly partition = async (...given: readonly (readonly string[])[]): Promise<void> => {
     if (given.length > 0 && this.parts.request?.cephMon !== undefined)
@@ -259,13 +254,14 @@ class RunningCluster implements Cluster {
     createEventStream(this.client, () => readQuorum(this.parts.members))
 
   readonly stop = async (): Promise<void> => {
-    const { client, group, temporary, release, stopListening } = this.parts
+    const { client, group, temporary, release, launcher } = this.parts
+    launcher.enter('stopping')
     this.endTrust?.()
     await client.close()
     // Kill all daemons except the monitors: after a clean shutdown, a monitor's process is reused by the next cluster.
     if (temporary !== undefined) group.killAll('mon')
     await group.stop()
-    await stopListening()
+    await launcher.close()
     release()
     temporary?.remove()
   };

@@ -96,6 +96,7 @@ export interface Cluster extends AsyncDisposable {
   /**
    * Ends all faults, starts what was killed, and deletes all pools, file systems and buckets. Those with which the cluster has started are
    * created again, so handles to them must be opened again. Resolves when their space is free. Users, keys and options stay.
+   * Rejects unless a write and a read through each interface then succeed.
    */
   readonly reset: () => Promise<void>
   /** The part of `reset` for S3: deletes all buckets with their objects, and creates those of `rgw.buckets` again. */

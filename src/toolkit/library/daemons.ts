@@ -6,16 +6,16 @@ import { parseSize } from '#ceph/config/parse-number.ts'
 import { awakeMs } from '#io/os/clock.ts'
 import { usesCephMon } from '../launch/ceph/ceph-monitor.ts'
 import { chooseCeph } from '../launch/ceph/choose-ceph.ts'
+import type { Launcher } from '../launch/control/launcher.ts'
+import { completeStart } from '../launch/control/reset.ts'
 import { bringUpDaemons } from '../launch/daemon/bring-up.ts'
 import { type DaemonRequest, prepareDaemonPlan } from '../launch/daemon/daemon-plan.ts'
 import { existingDaemons } from '../launch/daemon/local-daemons.ts'
 import { chooseStore } from '../launch/daemon/osd-store.ts'
 import { createPools } from '../launch/daemon/pools.ts'
-import { runCommands } from '../launch/first-commands.ts'
-import { gatewayAccess } from '../launch/gateway/gateway-client.ts'
+import { previousGateway } from '../launch/gateway/gateway-client.ts'
 import { gatewayProblem } from '../launch/gateway/gateway-options.ts'
 import type { PreparedCluster } from '../launch/prepare-cluster.ts'
-import type { ProcessGroup } from '../launch/process/process-group.ts'
 import type { Settings } from '../launch/setting/settings.ts'
 import type { ClusterOptions } from './cluster-options.ts'
 
@@ -37,7 +37,7 @@ export const requestDaemons = async (
   if (E.isLeft(bytes)) return E.left(`osdSize ${osdSize ?? ''}: ${bytes.left}`)
   const named = { kind: osdStore, bytes: bytes.right }
   const gateway = rgw === true ? {} : rgw || undefined
-  const problem = gatewayProblem(gateway ?? {}, gatewayAccess({ directory })?.user)
+  const problem = gatewayProblem(gateway ?? {}, previousGateway({ directory })?.user)
   if (problem !== undefined) return E.left(problem)
   const { osds: osd, managers: mgr, metadataServers: mds } = options
   const daemons = { osd, mgr, mds, rgw: gateway !== undefined }
@@ -72,19 +72,16 @@ export const requestDaemons = async (
  */
 export const prepareRequestedDaemons = (
   { files: cluster, firstCommands }: PreparedCluster,
-  group: ProcessGroup,
+  launcher: Launcher,
   request: DaemonRequest,
   pools: readonly string[],
 ): TE.TaskEither<string, unknown> => {
   const plan = prepareDaemonPlan(request, cluster)
   if (E.isLeft(plan)) return TE.fromEither(plan)
-  const context = { cluster, group, screen: SILENT_SCREEN, startedMs: awakeMs() }
+  const context = { launcher, screen: SILENT_SCREEN, startedMs: awakeMs() }
   const bringUp =
     plan.right === undefined
       ? () => createPools(cluster, pools)
       : bringUpDaemons(context, { ...plan.right, pools })
-  return async () => {
-    const first = await runCommands(cluster, firstCommands)
-    return E.isLeft(first) ? first : bringUp()
-  }
+  return () => completeStart(launcher, firstCommands, bringUp, SILENT_SCREEN.print)
 }

@@ -8,7 +8,7 @@ import { queryAdminSocket } from '#io/admin/client.ts'
 import { type CephMonitor, startCephMonitor } from '../launch/ceph/ceph-monitor.ts'
 import {
   mkfsOptions,
-  FORGET_STALLS,
+  LOCAL_DEFAULTS,
   TEST_OPTIONS,
   type LocalCluster,
   type LocalMonitor,
@@ -18,7 +18,12 @@ import { MonitorThread } from '../launch/process/monitor-thread.ts'
 import type { ProcessGroup } from '../launch/process/process-group.ts'
 import { ReusedProcess } from '../launch/process/reused-process.ts'
 
-const OPTIONS = [FORGET_STALLS, ...TEST_OPTIONS, '--monclave-allow-cut-off', '--default-err-to-stderr=false']
+const OPTIONS = [
+  ...LOCAL_DEFAULTS,
+  ...TEST_OPTIONS,
+  '--monclave-allow-cut-off',
+  '--default-err-to-stderr=false',
+]
 
 interface MemberSetup {
   readonly cluster: LocalCluster

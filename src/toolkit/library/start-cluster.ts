@@ -112,6 +112,7 @@ const findOrCreateFiles = async (
     port: portBase,
     kind: kind.right,
     cephMon,
+    gateway: request.right?.gateway,
     pools: clusterOptions.pools ?? [],
   }
   const warnings = request.right?.ceph.notes ?? []

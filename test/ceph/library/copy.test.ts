@@ -41,7 +41,7 @@ describe('a copy of a running cluster', () => {
     for (const name of names.toReversed()) monclave('original', `resume ${name}`)
   })
   after(() => {
-    for (const name of ['original', 'copy']) attempt(name, 'stop')
+    for (const name of ['original', 'copy', 'early']) attempt(name, 'stop')
     rmSync(directory, { recursive: true })
   })
 
@@ -67,7 +67,7 @@ describe('a copy of a running cluster', () => {
   })
 
   it('starts beside it with --port 0, and has its own data from then on', async () => {
-    assert.match(attempt('copy', 'run --detach').stdout, /not available.*--port 0/)
+    assert.match(attempt('copy', 'run --detach').stderr, /not available.*--port 0/)
     monclave('copy', 'run --detach --port 0')
     await Promise.all([s3('copy', 'PUT', '/data/second'), s3('original', 'PUT', '/data/third')])
     const keysOf = async (name: string) => (await s3(name, 'GET', '/data')).match(/(?<=<Key>)\w+/g)
@@ -83,6 +83,20 @@ describe('a copy of a running cluster', () => {
 
   it('has not waited for the watches of the former gateway', () =>
     assert.doesNotMatch(readFileSync(at('copy/client.rgw.log'), 'utf8'), /did not respond|robust_notify/))
+
+  it('does not take the S3 port of an original that is stopped', () => {
+    const urlOf = (name: string) => /^S3 +(\S+)/m.exec(monclave(name, 'status'))![1]!
+    const url = urlOf('original')
+    monclave('original', 'stop')
+    execFileSync('cp', ['-a', at('original'), at('early')])
+    assert.match(
+      attempt('early', `run --detach --port 0 --rgw-port ${new URL(url).port}`).stderr,
+      /that of its original/,
+    )
+    monclave('early', 'run --detach --port 0')
+    monclave('original', 'run --detach')
+    assert.deepEqual([urlOf('original'), urlOf('early') === url], [url, false])
+  })
 
   it('remembers its buckets, its pools, the size of its OSDs, and that it has no manager', async () => {
     monclave('copy', 'stop')

@@ -9,6 +9,25 @@ import { commandLineOfPid } from '#toolkit/client/process-table.ts'
 import { startCluster } from '#toolkit/library/monclave.ts'
 import { haveCeph } from '../support/real-mon.ts'
 
+describe('a temporary cluster, whose OSDs use memstore', () => {
+  it('keeps the data of snapshots when their PG moves', async function () {
+    if (!haveCeph()) this.skip()
+    await using cluster = await startCluster({
+      monitors: 1,
+      osds: 2,
+      managers: 0,
+      options: { osd_pool_default_size: 1 },
+      pools: ['images:rbd'],
+    })
+    const env = { ...process.env, ...cluster.env }
+    const printed = execFileSync('/usr/bin/python3', ['test/findings/memstore-snapshots.py'], {
+      env,
+      encoding: 'utf8',
+    })
+    assert.equal(printed, 'wrong before the move: []\nwrong after the move: []\n')
+  })
+})
+
 describe('a kept cluster with memstore', () => {
   const folder = mkdtempSync(join(tmpdir(), 'memstore-'))
   // Without monitors, an OSD waits for them for that long. A fast shutdown would not save the objects.

@@ -1,8 +1,10 @@
 /** `reset`, `status` and `env`: what a failed test may leave is shown, and is gone after a reset. */
 import assert from 'node:assert/strict'
 import { execFile, execFileSync } from 'node:child_process'
-import { appendFileSync, statSync } from 'node:fs'
+import { appendFileSync, existsSync, mkdtempDisposableSync, statSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
+import { setImmediate } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { S3 } from '@aws-sdk/client-s3'
 import { type Cluster, startCluster } from '#toolkit/library/monclave.ts'
@@ -104,6 +106,74 @@ describe('the reset of a cluster', () => {
     await cluster.quorum()
   })
 
+  it('ends a blocklist and a move in the CRUSH map, but keeps the fences of daemons, and other buckets and rules', async () => {
+    const blocklist = async (): Promise<readonly string[]> =>
+      (await ceph('osd blocklist ls')).match(/^\S+/gm) ?? []
+    const earlier = await blocklist()
+    await ceph('mds fail a')
+    const fences = (await blocklist()).filter((address) => !earlier.includes(address))
+    const tree = await ceph('osd crush tree')
+    for (const line of ['add 127.0.0.1', 'add 127.0.0.1:0/7', 'range add 127.0.0.0/8'])
+      await ceph(`osd blocklist ${line}`)
+    for (const line of [
+      'rm osd.0',
+      'set osd.1 5 root=other',
+      'rule create-replicated mine other osd',
+      'rename-bucket default renamed',
+    ])
+      await ceph(`osd crush ${line}`)
+    assert.deepEqual(await faultsOf(cluster), [
+      ...['127.0.0.1:0/0', '127.0.0.1:0/7', '127.0.0.0:0/8'].map((address) => `${address} is blocklisted`),
+      ...[0, 1].map((id) => `osd.${id} has another place or weight in the CRUSH map`),
+    ])
+    await cluster.reset()
+    assert.deepEqual(await faultsOf(cluster), [])
+    const left = await blocklist()
+    assert.ok(fences.length > 0 && fences.every((address) => left.includes(address)))
+    assert.match(await ceph('osd crush rule ls'), /mine/)
+    for (const line of ['rule rm mine', 'rm other']) await ceph(`osd crush ${line}`)
+    assert.equal(await ceph('osd crush tree'), tree)
+    await put()
+  })
+
+  it('lets the main user of S3 work again, even if it was removed, and keeps its other keys', async () => {
+    const admin = (line: string) => run(cluster, 'radosgw-admin', ...line.split(' '), '--uid', 'test')
+    await admin('key create --access-key other --gen-secret')
+    for (const line of [
+      'quota set --quota-scope user --max-objects 0',
+      'quota enable --quota-scope user',
+      'user suspend',
+    ])
+      await admin(line)
+    await assert.rejects(put(), { name: 'UserSuspended' })
+    await cluster.reset()
+    await put()
+    assert.match(await admin('user info'), /"access_key": "other"/)
+    await admin('user rm --purge-data')
+    await cluster.reset()
+    await put()
+  })
+
+  it('fails with the cause if the next test could not write', async () => {
+    const caps = (osd: string) =>
+      cluster.command('auth caps', {
+        entity: 'client.admin',
+        caps: ['mon', 'allow *', 'mds', 'allow *', 'mgr', 'allow *', 'osd', osd],
+      })
+    await caps('allow r')
+    await assert.rejects(
+      cluster.reset(),
+      /does not work after its reset.*\n {2}RADOS in images: .*(?:permission|permitted)/i,
+    )
+    await caps('allow *')
+    await cluster.reset()
+  })
+
+  it('takes a bucket in the region of its variables', async () => {
+    const CreateBucketConfiguration = { LocationConstraint: cluster.env['AWS_REGION'] as 'EU' }
+    await s3.createBucket({ Bucket: 'regional', CreateBucketConfiguration })
+  })
+
   it('shortens a long log', async () => {
     const path = (name: string): string => join(dirname(cluster.conf), name)
     appendFileSync(path('mon.a.log'), '\n'.repeat(9e6))
@@ -119,11 +189,52 @@ describe('the reset of a cluster', () => {
       sh('eval "$(bin/monclave env -d "$0")"; echo $AWS_PROFILE $CEPH_ARGS $AWS_ENDPOINT_URL $(ceph fsid)'),
       `${cluster.s3().endpoint} ${cluster.fsid}\n`,
     )
+    assert.match(sh('bin/monclave reset-s3 -d "$0"; bin/monclave status -d "$0"'), /^S3 +http/m)
     const json = JSON.parse(sh('bin/monclave env --json -d "$0"')) as Record<string, string>
     assert.deepEqual(
       [json['CEPH_CONF'], json['CEPH_ARGS'], json['AWS_ENDPOINT_URL']],
       [cluster.conf, '', cluster.s3().endpoint],
     )
+  })
+})
+
+describe('a cluster that keeps few osdmaps', () => {
+  it('trims them during a reset, and is not left with a forced limit', async function () {
+    if (!haveCeph()) this.skip()
+    const options = { mon_min_osdmap_epochs: 5, paxos_service_trim_min: 2, mon_tick_interval: 1 }
+    await using cluster = await startCluster({ monitors: 1, osds: 1, managers: 0, pools: ['p'], options })
+    for (let i = 0; i < 20; i++)
+      await cluster.command(i % 2 === 0 ? 'osd set' : 'osd unset', { key: 'noscrub' })
+    await cluster.reset()
+    assert.ok((await cluster.client.getVersion('osdmap')).oldest > 15)
+    assert.match(
+      await run(cluster, 'bin/monclave', 'ceph', 'tell', 'mon.a', 'config', 'get', 'mon_osd_force_trim_to'),
+      /"0"/,
+    )
+  })
+})
+
+describe('a kept cluster that is stopped during a reset', () => {
+  it('finishes it at its next start, despite the faults that were left', async function () {
+    if (!haveCeph()) this.skip()
+    using folder = mkdtempDisposableSync(join(tmpdir(), 'interrupted-'))
+    const options = { folder: folder.path, monitors: 1, managers: 0, metadataServers: 1, osdSize: '1G' }
+    const first = await startCluster({ ...options, pools: ['p'], rgw: { buckets: ['data'] } })
+    await new S3(first.s3()).putObject({ Bucket: 'data', Key: 'k', Body: 'v' })
+    await run(first, 'radosgw-admin', 'user', 'suspend', '--uid', 'test')
+    for (const line of [
+      'osd blocklist add 127.0.0.1',
+      'osd set noup',
+      'osd crush reweight osd.0 0',
+      'fs fail cephfs',
+    ])
+      await run(first, 'bin/monclave', 'ceph', ...line.split(' '))
+    const interrupted = assert.rejects(first.reset(), /its next start finishes the reset/)
+    while (!existsSync(join(folder.path, 'monclave.resetting'))) await setImmediate()
+    await Promise.all([first.stop(), interrupted])
+    await using second = await startCluster({ folder: folder.path, rgw: { buckets: ['data'] } })
+    assert.equal((await new S3(second.s3()).listObjectsV2({ Bucket: 'data' })).KeyCount, 0)
+    assert.deepEqual([await faultsOf(second), await run(second, 'rados', '-p', 'p', 'ls')], [[], ''])
   })
 })
 
@@ -165,6 +276,7 @@ describe('a cluster with Ceph’s own monitor', () => {
       await run(cluster, 'sh', '-c', 'readlink /proc/$(cat "${CEPH_CONF%/*}/mon.a.pid")/exe'),
       /ceph-mon|ld-linux/,
     )
+    assert.equal(statSync(join(dirname(cluster.conf), 'mon.a')).mode & 0o777, 0o700)
     await run(cluster, 'rados', '-p', 'p', 'put', 'object', '/etc/passwd')
     await cluster.kill('a')
     await cluster.reset()

@@ -1,9 +1,14 @@
 /** `monclave kill`, `start`, `pause` and `resume`. */
 import { Command } from 'commander'
 import * as E from 'fp-ts/lib/Either.js'
-import { askLauncher, DAEMON_VERBS } from '#toolkit/launch/control/launcher-socket.ts'
+import {
+  askLauncher,
+  DAEMON_VERBS,
+  type Description,
+  findLauncher,
+} from '#toolkit/launch/control/launcher-socket.ts'
 import { awaitDaemon, awaitResumed } from '#toolkit/launch/daemon/daemon-control.ts'
-import type { ClusterFiles } from '#toolkit/launch/local-cluster.ts'
+import type { ServedCluster } from '#toolkit/launch/gateway/gateway-client.ts'
 import { SHUTDOWN_MS } from '#toolkit/launch/process/process-tree.ts'
 import { directoryOption, runningClusterOf } from './cluster-directory.ts'
 
@@ -19,14 +24,15 @@ type Verb = keyof typeof DESCRIPTIONS
 
 const control = async (
   verb: Verb,
-  cluster: ClusterFiles,
+  cluster: ServedCluster,
   name: string,
 ): Promise<E.Either<string, unknown>> => {
   const reply = await askLauncher(cluster.directory, { prefix: verb, name }, SHUTDOWN_MS)
   if (E.isLeft(reply) || verb === 'kill' || verb === 'pause') return reply
-  if (reply.right === 'paused') return E.left(`${name} is paused; continue it with: monclave resume ${name}`)
   const isRunning = async (): Promise<boolean> =>
-    E.toUnion(await askLauncher(cluster.directory, { prefix: 'status', name })) === 'running'
+    E.exists((found?: Description) => found?.daemons[name] === 'running')(
+      await findLauncher(cluster.directory),
+    )
   return (verb === 'start' ? awaitDaemon : awaitResumed)(cluster, name, isRunning)
 }
 

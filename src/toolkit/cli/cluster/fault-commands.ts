@@ -5,7 +5,7 @@ import { askLauncher } from '#toolkit/launch/control/launcher-socket.ts'
 import { full, slow, WAIT_SECONDS, waitClean } from '#toolkit/launch/daemon/osd-faults.ts'
 import { resetS3 } from '#toolkit/launch/gateway/gateway-buckets.ts'
 import type { ClusterFiles } from '#toolkit/launch/local-cluster.ts'
-import { directoryOption, runningClusterOf } from './cluster-directory.ts'
+import { directoryOption, type LaunchedCluster, runningClusterOf } from './cluster-directory.ts'
 
 const secondsOf = (command: Command, text: string): number =>
   /^(?:\d+|\d*\.\d+)$/.test(text)
@@ -15,19 +15,22 @@ const secondsOf = (command: Command, text: string): number =>
 /** Each step of a reset has a timeout of its own. */
 const RESET_TIMEOUT_MS = 900_000
 
-/** Asks for a daemon's state first, which fails soon if the launcher is a program that waits for this command. */
+/** The ping fails soon if the launcher is a program that waits for this command. */
 const reset = async ({ directory }: ClusterFiles): Promise<E.Either<string, unknown>> => {
-  const state = await askLauncher(directory, { prefix: 'status', name: 'mon.a' })
-  return E.isLeft(state) ? state : askLauncher(directory, { prefix: 'reset' }, RESET_TIMEOUT_MS)
+  const pong = await askLauncher(directory, { prefix: 'ping' })
+  return E.isLeft(pong) ? pong : askLauncher(directory, { prefix: 'reset' }, RESET_TIMEOUT_MS)
 }
+
+const DESTRUCTIVE = { isDestructive: true, needsReady: true }
 
 export const faultCommands = (finish: (code: number) => void, writeError: (text: string) => void) => {
   const running = (
     command: Command,
-    act: (cluster: ClusterFiles, self: Command) => Promise<E.Either<string, unknown>>,
+    act: (cluster: LaunchedCluster, self: Command) => Promise<E.Either<string, unknown>>,
+    needs = {},
   ) =>
-    command.addOption(directoryOption()).action(async () => {
-      const result = await act(await runningClusterOf(command), command)
+    command.addOption(directoryOption(needs)).action(async () => {
+      const result = await act(await runningClusterOf(command, needs), command)
       if (E.isLeft(result)) writeError(result.left)
       finish(E.isLeft(result) ? 1 : 0)
     })
@@ -44,6 +47,7 @@ export const faultCommands = (finish: (code: number) => void, writeError: (text:
         .description('make the cluster full, so that it takes no writes')
         .addArgument(new Argument('[state]', 'false ends it').choices(['true', 'false']).default('true')),
       (cluster, self) => full(cluster, self.args[0] !== 'false'),
+      DESTRUCTIVE,
     ),
     running(
       new Command('wait-clean')
@@ -56,15 +60,17 @@ export const faultCommands = (finish: (code: number) => void, writeError: (text:
         .summary('end all faults, and delete all data')
         .description(
           'end all faults, start the daemons that have exited, and delete all pools, file systems and buckets. Those with ' +
-            'which the cluster has started are created again. Users, keys and options stay.',
+            'which the cluster has started are created again. Users, keys and options stay. It fails unless a write and a read through each interface succeed afterwards.',
         ),
       reset,
+      DESTRUCTIVE,
     ),
     running(
       new Command('reset-s3').description(
         'only delete all buckets with their objects, and create those of --rgw-bucket again',
       ),
       resetS3,
+      DESTRUCTIVE,
     ),
   ]
 }

@@ -6,8 +6,7 @@ import { describeSilence } from '#io/admin/client.ts'
 import { parseWithCephArgs } from '#toolkit/client/ceph-arguments.ts'
 import { DEFAULT_DIRECTORY } from '#toolkit/client/ceph-command.ts'
 import { checkPortsFree } from '#toolkit/launch/cluster-location.ts'
-import { isLaunched, isUnstartedCopy } from '#toolkit/launch/control/launcher-socket.ts'
-import { findCluster, runsInItsDirectory } from '#toolkit/launch/local-cluster.ts'
+import { findCluster, isUnstartedCopy, runsInItsDirectory } from '#toolkit/launch/local-cluster.ts'
 
 /** A message if the directory of `words` has a local cluster that does not run, while its ports are in use. */
 export const foreignClusterProblem = async (words: readonly string[]): Promise<string | undefined> => {
@@ -18,11 +17,10 @@ export const foreignClusterProblem = async (words: readonly string[]): Promise<s
   const directory = args.right.directory ?? (isDefault ? DEFAULT_DIRECTORY : undefined)
   const cluster =
     directory === undefined ? undefined : E.getOrElseW(() => undefined)(findCluster(resolve(directory)))
-  if (cluster === undefined || !runsInItsDirectory(cluster) || (await isLaunched(cluster.directory)))
-    return undefined
-  // Monitors can also be started by hand.
+  if (cluster === undefined || !runsInItsDirectory(cluster)) return undefined
+  // Not the launcher, because monitors can also be started by hand.
   const states = await Promise.all(cluster.monitors.map(({ adminSocket }) => describeSilence(adminSocket)))
-  if (!isUnstartedCopy(cluster.directory) && states.includes('does not reply')) return undefined
+  if (!isUnstartedCopy(cluster) && states.includes('does not reply')) return undefined
   return (await checkPortsFree(cluster.monitors.map(({ port }) => port))) === undefined
     ? undefined
     : `the cluster in ${cluster.directory} is not running, and another program has its ports; to start it: monclave run --port 0 --dir ${shellQuote(cluster.directory)}`

@@ -1,7 +1,7 @@
 /** The options of `monclave run` for the S3 gateway. */
 import type { Command } from 'commander'
 import * as E from 'fp-ts/lib/Either.js'
-import { gatewayAccess } from '#toolkit/launch/gateway/gateway-client.ts'
+import { previousGateway } from '#toolkit/launch/gateway/gateway-client.ts'
 import {
   type GatewayOptions,
   gatewayProblem,
@@ -89,7 +89,7 @@ export const gatewayOf = (
     email: valuesFor(id, rgwEmail).at(-1),
     caps: valuesFor(id, rgwCaps).join(';'),
   })
-  const mainUser = identityOf(rgwMainUser ?? mainUserId({}, gatewayAccess({ directory })?.user))
+  const mainUser = identityOf(rgwMainUser ?? mainUserId({}, previousGateway({ directory })?.user))
   const users = rgwUser.map((text) => {
     const [id = '', accessKey = '', ...secret] = text.split(':')
     return { ...identityOf(id), accessKey, secretKey: secret.join(':') }

@@ -12,7 +12,7 @@ import {
   mkfsOptions,
   MONITORS_MAX,
   portsOf,
-  FORGET_STALLS,
+  LOCAL_DEFAULTS,
   TEST_OPTIONS,
 } from '#toolkit/launch/local-cluster.ts'
 import {
@@ -22,7 +22,6 @@ import {
   type PreparedCluster,
 } from '#toolkit/launch/prepare-cluster.ts'
 import { startMonitorProcess } from '#toolkit/launch/process/monitor-process.ts'
-import type { Screen } from '#toolkit/launch/screen.ts'
 import { chooseStatusPages, type StatusPage } from './status-pages.ts'
 import { supervise, type SuperviseOptions } from './supervise.ts'
 
@@ -31,7 +30,7 @@ interface RunOptions extends ClusterRequest, DaemonRequest {
   readonly traceDirectory: string | undefined
   /** The directory for `monclave_recorder`; undefined for no recording. */
   readonly recorderDirectory: string | undefined
-  readonly screen: Screen
+  readonly screen: SuperviseOptions['screen']
   readonly isTemporary: boolean
   readonly ancestors: SuperviseOptions['ancestors']
   readonly command: SuperviseOptions['command']
@@ -63,7 +62,7 @@ const defaultPortOf = async ({
 
 /** Runs until SIGINT, SIGTERM or SIGHUP, or until the user's command or every monitor has exited; returns the exit code. */
 export const runCluster = async (options: RunOptions): Promise<number> => {
-  const { print } = options.screen
+  const { print, printError } = options.screen
   const startedMs = awakeMs()
   // The RocksDB library is downloaded here, so that the user sees the progress, and only once for all monitors.
   const library = await rocksdbLibrary()
@@ -72,7 +71,7 @@ export const runCluster = async (options: RunOptions): Promise<number> => {
     : await prepareCluster(options, { ...LAUNCHER, defaultPort: await defaultPortOf(options), print })
   if (E.isRight(prepared))
     return runPrepared(options, prepared.right, startedMs).finally(prepared.right.release)
-  print(prepared.left)
+  printError(prepared.left)
   return 1
 }
 
@@ -86,12 +85,12 @@ const runPrepared = async (
     () => traceDirectory === undefined || mkdirSync(traceDirectory, { recursive: true }),
   )
   if (E.isLeft(traceDirectoryCreated)) {
-    screen.print(`${traceDirectory ?? ''}: ${traceDirectoryCreated.left}`)
+    screen.printError(`${traceDirectory ?? ''}: ${traceDirectoryCreated.left}`)
     return 1
   }
   const plan = E.toUnion(prepareDaemonPlan(options, cluster))
   if (typeof plan === 'string' && options.needsAll) {
-    screen.print(plan)
+    screen.printError(plan)
     return 1
   }
   const { cephMon } = options
@@ -99,7 +98,7 @@ const runPrepared = async (
   const testOptions = options.command === undefined ? [] : TEST_OPTIONS
   const optionsOf = (name: string): readonly string[] => [
     ...mkfsOptions(cluster),
-    FORGET_STALLS,
+    ...LOCAL_DEFAULTS,
     ...testOptions,
     ...['--monclave-metrics-addr', pages.get(name)?.address ?? ''],
     ...(traceDirectory === undefined

@@ -191,7 +191,7 @@ const run = async (
   const needsAll = userCommand !== undefined || args.detached === true
   const request = await requestOf(args, directory, needsAll, screen.print)
   if (E.isLeft(request)) {
-    screen.print(request.left)
+    screen.printError(request.left)
     return 1
   }
   return runCluster({

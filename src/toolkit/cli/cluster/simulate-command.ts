@@ -4,7 +4,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { printBytes } from '#base/si-units.ts'
 import { sendSimulationRequest } from '#toolkit/launch/simulation.ts'
 import type { SimulationRequest, SimulationStatus } from '#toolkit/simulation/contract.ts'
-import { directoryOf, directoryOption } from './cluster-directory.ts'
+import { directoryOption, runningClusterOf } from './cluster-directory.ts'
 
 type Print = (text: string) => void
 
@@ -22,7 +22,7 @@ export const simulateCommand = (finish: (code: number) => void, print: Print, pr
   const command = (name: string, description: string): Command =>
     simulate.command(name).description(description).addOption(directoryOption())
   const send = async (self: Command, request: SimulationRequest): Promise<void> => {
-    const status = await sendSimulationRequest(directoryOf(self), request)
+    const status = await sendSimulationRequest((await runningClusterOf(self)).directory, request)
     if (E.isLeft(status)) printError(status.left)
     else print(printStatus(status.right))
     finish(E.isLeft(status) ? 1 : 0)

@@ -7,30 +7,23 @@ import { LIST_CUT_OFF } from '#daemon/net/cut-off.ts'
 import { pageUrl } from '#daemon/watch/access.ts'
 import { describeSilence, queryAdminSocket } from '#io/admin/client.ts'
 import { runQuorumCommand } from '#toolkit/client/ceph-command.ts'
-import { askLauncher } from '#toolkit/launch/control/launcher-socket.ts'
+import { readinessProblem } from '#toolkit/launch/control/launcher-socket.ts'
 import { mapFaults } from '#toolkit/launch/control/map-faults.ts'
 import { daemonState } from '#toolkit/launch/daemon/daemon-control.ts'
 import { existingDaemons } from '#toolkit/launch/daemon/local-daemons.ts'
 import { askDaemon, OsdDump } from '#toolkit/launch/daemon/osd-dump.ts'
 import { slownessOf } from '#toolkit/launch/daemon/osd-faults.ts'
-import { gatewayAccess } from '#toolkit/launch/gateway/gateway-client.ts'
 import type { LocalCluster, LocalMonitor } from '#toolkit/launch/local-cluster.ts'
 import { queryMonitorStatus } from '#toolkit/launch/process/monitor-process.ts'
 import { readPlan } from '#toolkit/simulation/plan.ts'
+import type { LaunchedCluster } from './cluster-directory.ts'
 
 const TIMEOUT_S = 5
 const TIMEOUT_MS = 1000 * TIMEOUT_S
 
-/** The launcher may be a program that waits for this command. */
-const LAUNCHER_TIMEOUT_MS = 2000
-
-/** A paused daemon would leave its admin socket without a reply. */
-const isPaused = async (directory: string, name: string): Promise<boolean> =>
-  E.toUnion(await askLauncher(directory, { prefix: 'status', name }, LAUNCHER_TIMEOUT_MS)) === 'paused'
-
 /** Those that the states of the daemons do not show. `osds` are the OSDs that reply. */
 const faultsOf = async (
-  cluster: LocalCluster,
+  cluster: LaunchedCluster,
   monitors: readonly LocalMonitor[],
   osds: readonly string[],
   dump: OsdDump | undefined,
@@ -46,10 +39,11 @@ const faultsOf = async (
   })
   const plan = readPlan(cluster.directory)
   const stopped = E.isRight(plan) ? plan.right.osds.filter(({ isStopped }) => isStopped).length : 0
+  const inMap = dump === undefined ? E.right([]) : await mapFaults(cluster, dump)
   return [
     ...(await Promise.all([...partitions, ...delays])).flat(),
     ...(stopped > 0 ? [`${stopped} of the simulated OSDs ${stopped === 1 ? 'is' : 'are'} stopped`] : []),
-    ...(dump === undefined ? [] : mapFaults(cluster, dump).map(({ text }) => text)),
+    ...(E.isLeft(inMap) ? [inMap.left] : inMap.right.map(({ text }) => text)),
   ]
 }
 
@@ -72,8 +66,12 @@ const pageRows = async ({ name, adminSocket }: LocalMonitor) => {
   return address === '' ? [] : [[`status page of mon.${name}`, pageUrl(address, token)]]
 }
 
+/** Why a daemon is not worth asking. A paused one would leave its admin socket without a reply. */
+const silenceOf = (cluster: LaunchedCluster | undefined, name: string): string | undefined =>
+  ({ running: undefined, paused: 'paused', stopped: 'not running' })[cluster?.daemons[name] ?? 'running']
+
 const describeRest = async (
-  cluster: LocalCluster,
+  cluster: LaunchedCluster,
   replying: readonly LocalMonitor[],
   hasQuorum: boolean,
 ): Promise<readonly string[]> => {
@@ -83,15 +81,12 @@ const describeRest = async (
       ? decodeJsonReply(codec, await runQuorumCommand(cluster.directory, words, options))
       : undefined
   }
-  const daemons = existingDaemons(cluster)
-  const url = gatewayAccess(cluster)?.url
-  const names = [...daemons.map(({ name }) => name), ...(url === undefined ? [] : ['rgw'])]
-  const stateOf = async (name: string): Promise<string> => {
-    if (await isPaused(cluster.directory, name)) return 'paused'
-    const socket = daemons.find((daemon) => daemon.name === name)?.adminSocket
-    const state = await daemonState(cluster, name, TIMEOUT_MS)
-    return state ?? (socket === undefined ? 'does not reply' : describeSilence(socket))
-  }
+  const url = cluster.gateway?.url
+  const names = [...existingDaemons(cluster).map(({ name }) => name), 'rgw'].filter(
+    (name) => name in cluster.daemons,
+  )
+  const stateOf = async (name: string): Promise<string> =>
+    silenceOf(cluster, name) ?? (await daemonState(cluster, name, TIMEOUT_MS)) ?? 'does not reply'
   const [dump, services = {}, states, pages] = await Promise.all([
     ask(OsdDump, 'osd', 'dump'),
     ask(t.record(t.string, t.string), 'mgr', 'services'),
@@ -119,20 +114,23 @@ const describeRest = async (
   return [daemonRows, faultRows, poolRows, [...addresses, ['CEPH_CONF', cluster.conf]]].flatMap(table)
 }
 
-/** Returns the exit code: 0 if there is a quorum. */
-export const showStatus = async (cluster: LocalCluster, write: (text: string) => void): Promise<number> => {
-  const { monitors } = cluster
-  const paused = await Promise.all(monitors.map(({ name }) => isPaused(cluster.directory, `mon.${name}`)))
+/** Without a launcher, only the monitors are shown, which may have been started by hand. Returns 0 if there is a quorum, and the cluster is ready. */
+export const showStatus = async (
+  { monitors }: LocalCluster,
+  launched: LaunchedCluster | undefined,
+  write: (text: string) => void,
+): Promise<number> => {
+  const isPaused = (name: string): boolean => launched?.daemons[`mon.${name}`] === 'paused'
   const statuses = await Promise.all(
-    monitors.map(async (monitor, i) =>
-      paused[i] === true ? undefined : queryMonitorStatus(monitor, TIMEOUT_MS),
+    monitors.map(async (monitor) =>
+      isPaused(monitor.name) ? undefined : queryMonitorStatus(monitor, TIMEOUT_MS),
     ),
   )
   for (const [i, { name, port, adminSocket }] of monitors.entries()) {
     const monStatus = statuses[i]
     const state =
       monStatus === undefined
-        ? paused[i] === true
+        ? isPaused(name)
           ? 'paused'
           : await describeSilence(adminSocket)
         : `${monStatus.state.padEnd(13)} ${monStatus.quorum.length} of ${monitors.length} in quorum`
@@ -142,6 +140,9 @@ export const showStatus = async (cluster: LocalCluster, write: (text: string) =>
     write(`\n${message}`)
   const hasQuorum = statuses.some((monStatus) => (monStatus?.quorum.length ?? 0) > monitors.length / 2)
   const replying = monitors.filter((_, i) => statuses[i] !== undefined)
-  if (replying.length > 0) write((await describeRest(cluster, replying, hasQuorum)).join('\n'))
-  return hasQuorum ? 0 : 1
+  const problem = launched && readinessProblem(launched)
+  if (problem !== undefined) write(`\n${problem}`)
+  else if (launched && replying.length > 0)
+    write((await describeRest(launched, replying, hasQuorum)).join('\n'))
+  return hasQuorum && problem === undefined ? 0 : 1
 }

@@ -3,27 +3,22 @@
  * closed terminal reach only this process and the user's command; the daemons are stopped in order, after that command has exited.
  */
 import * as E from 'fp-ts/lib/Either.js'
+import { rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { isatty } from 'node:tty'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { shellQuote } from '#base/shell-quote.ts'
 import { awakeMs } from '#io/os/clock.ts'
+import { trySystemCall } from '#io/os/system-error.ts'
 import { runQuorumCommand } from '#toolkit/client/ceph-command.ts'
-import {
-  markStopped,
-  markIncomplete,
-  markReady,
-  readStartupProblem,
-  markRunning,
-  markStopping,
-} from '#toolkit/client/run-file.ts'
 import { isInstalled } from '#toolkit/launch/ceph/ceph-programs.ts'
-import { listenForControl } from '#toolkit/launch/control/launcher.ts'
-import { resetCluster } from '#toolkit/launch/control/reset.ts'
+import { Launcher } from '#toolkit/launch/control/launcher.ts'
+import { completeStart } from '#toolkit/launch/control/reset.ts'
 import { bringUpDaemons, type DaemonPlan } from '#toolkit/launch/daemon/bring-up.ts'
 import { createPools } from '#toolkit/launch/daemon/pools.ts'
 import { pathVariable, shellCommands } from '#toolkit/launch/environment.ts'
-import { type Commands, runCommands } from '#toolkit/launch/first-commands.ts'
-import { commandVariables, gatewayFile, hasGateway } from '#toolkit/launch/gateway/gateway-client.ts'
+import type { Commands } from '#toolkit/launch/first-commands.ts'
+import { commandVariables, gatewayFile } from '#toolkit/launch/gateway/gateway-client.ts'
 import type { LocalCluster, LocalMonitor } from '#toolkit/launch/local-cluster.ts'
 import type { Child } from '#toolkit/launch/process/child-process.ts'
 import {
@@ -32,6 +27,7 @@ import {
   type MonitorStatus,
 } from '#toolkit/launch/process/monitor-process.ts'
 import { ProcessGroup } from '#toolkit/launch/process/process-group.ts'
+import { isResetUnfinished } from '#toolkit/launch/remembered-list.ts'
 import type { Screen } from '#toolkit/launch/screen.ts'
 import { awaitAncestorExit } from './parent.ts'
 import type { StatusPage } from './status-pages.ts'
@@ -92,13 +88,15 @@ export interface SuperviseOptions {
 export const supervise = async (supervision: SuperviseOptions): Promise<number> => {
   const { cluster, screen, command } = supervision
   const group = new ProcessGroup(
-    screen.print,
+    screen.printError,
     (name) => `To restart ${name}: monclave start ${name} --dir ${shellQuote(cluster.directory)}`,
     supervision,
   )
-  markRunning(cluster.directory)
+  // Only for scripts, so an error is ignored.
+  const pidFile = join(cluster.directory, 'monclave.pid')
+  trySystemCall(() => writeFileSync(pidFile, `${process.pid}\n`))
   const stopRequest = Promise.withResolvers<undefined>()
-  const control = acceptCommands(supervision, group, () => stopRequest.resolve(undefined))
+  const launcher = new Launcher(cluster, group, { stop: () => E.right(void stopRequest.resolve(undefined)) })
   startMonitors(supervision, group)
   let userCommand: UserCommand | undefined
   // A second signal kills all processes at once.
@@ -117,39 +115,38 @@ export const supervise = async (supervision: SuperviseOptions): Promise<number> 
     orphaned,
   ]
   const stopped = Promise.race(stopTriggers).then((why) => (why === 'SIGINT' ? why : 'SIGTERM'))
-  const startupError = await Promise.race([stopped.then(() => STOPPED), bringUp(supervision, group)])
+  const startupError = await Promise.race([stopped.then(() => STOPPED), bringUp(supervision, launcher)])
   if (startupError === undefined) {
-    markReady(cluster.directory)
+    launcher.enter('ready')
     supervision.onReady()
   } else if (startupError !== STOPPED) {
-    markIncomplete(cluster.directory, startupError)
-    if (supervision.needsAll) screen.print(startupError)
+    launcher.enter('incomplete', startupError)
+    if (supervision.needsAll) screen.printError(startupError)
   }
   let code: number | undefined
   if (startupError !== undefined && supervision.needsAll) code = 1
   else if (command === undefined) await stopped
   else {
-    userCommand = startUserCommand(command, commandVariables(cluster), screen.print)
+    userCommand = startUserCommand(command, commandVariables(launcher.served), screen.print)
     void stopped.then(userCommand.stop)
     code = await userCommand.ended
   }
   const isInterrupted = (await Promise.race([stopped, sleep(0)])) !== undefined
   watch.abort()
-  markStopping(cluster.directory)
+  launcher.enter('stopping')
   const isRunning = !group.hasLostMonitors
   if (isRunning && command === undefined) screen.print('\nstopping')
   // Monitors stop quickly, and complete their traces. After a failure, the daemons complete their logs.
   if (supervision.isTemporary && code === 0) group.killAll('mon')
   await group.stop()
   signals.removeListeners()
-  markStopped(cluster.directory)
-  const stopListening = await control
-  await stopListening()
-  if (!isRunning) screen.print('every monitor has exited')
+  trySystemCall(() => rmSync(pidFile))
+  await launcher.close()
+  if (!isRunning) screen.printError('every monitor has exited')
   const hasCommandFailed = userCommand !== undefined && code !== 0 && (!isInterrupted || !isRunning)
   const hasStartFailed = startupError !== undefined && (startupError !== STOPPED || !isRunning)
   if (hasCommandFailed || hasStartFailed) {
-    screen.print(
+    screen.printError(
       `the ${hasStartFailed ? 'start' : 'command'} has failed; the daemons' logs are in ${cluster.directory}`,
     )
     supervision.onFailure()
@@ -157,30 +154,11 @@ export const supervise = async (supervision: SuperviseOptions): Promise<number> 
   return code ?? (isRunning ? 0 : 1)
 }
 
-/** Returns the function that stops listening. */
-const acceptCommands = async (
-  { cluster, screen }: SuperviseOptions,
-  group: ProcessGroup,
-  stop: () => void,
-) => {
-  const listening = await listenForControl(cluster.directory, {
-    group,
-    stop: () => E.right(void stop()),
-    reset: async () =>
-      readStartupProblem(cluster.directory) === undefined
-        ? E.left('the cluster is not ready; wait for it with monclave wait')
-        : resetCluster(cluster, group),
-  })
-  if (E.isRight(listening)) return listening.right
-  screen.print(`monclave stop, reset and the commands for faults will not work: ${listening.left}`)
-  return () => Promise.resolve()
-}
-
 const startMonitors = ({ cluster, screen, startMonitor }: SuperviseOptions, group: ProcessGroup): void => {
   for (const monitor of cluster.monitors) {
     const name = `mon.${monitor.name}`
     const onLine = (line: string): void => {
-      if (!group.isStopping()) screen.print(`${name}: ${line}`)
+      if (!group.isStopping()) screen.printError(`${name}: ${line}`)
     }
     group.keep({ name, log: monitor.log, start: () => startMonitor(monitor, onLine) })
   }
@@ -223,27 +201,29 @@ const awaitTerminalClose = async (signal: AbortSignal): Promise<void> => {
  * Waits for a quorum and starts the rest of the cluster. Returns a message about what is missing, or undefined when the cluster can be
  * used.
  */
-const bringUp = async (supervision: SuperviseOptions, group: ProcessGroup): Promise<string | undefined> => {
+const bringUp = async (supervision: SuperviseOptions, launcher: Launcher): Promise<string | undefined> => {
+  const { group } = launcher
   const { cluster, screen, plan, pools, needsAll, firstCommands } = supervision
   const hasDaemons = typeof plan === 'object'
   const bringUpRest = hasDaemons
-    ? bringUpDaemons({ ...supervision, group }, { ...plan, pools })
+    ? bringUpDaemons({ ...supervision, launcher }, { ...plan, pools })
     : () => createPools(cluster, pools)
   const hasQuorum = await awaitQuorum(supervision, group)
   if (group.running('mon').length === 0) return STOPPED
+  const listening = await launcher.listening
+  if (E.isLeft(listening)) return listening.left
   if (!hasQuorum && needsAll) return 'the monitors have no quorum'
   let missing = typeof plan === 'string' ? `only monitors are running: ${plan}` : undefined
   let status = hasQuorum ? await fetchStatusText(cluster, group) : ''
-  if (hasQuorum && (hasDaemons || pools.length + firstCommands.length > 0)) {
-    const first = await runCommands(cluster, firstCommands)
-    const rest = E.isLeft(first) ? first : await bringUpRest()
+  if (hasQuorum && (hasDaemons || pools.length + firstCommands.length > 0 || isResetUnfinished(cluster))) {
+    const rest = await completeStart(launcher, firstCommands, bringUpRest, screen.print)
     if (E.isLeft(rest)) missing = rest.left
     if (supervision.command === undefined) status = await fetchStatusText(cluster, group)
   }
   if (group.isStopping()) return STOPPED
   if (needsAll && missing !== undefined) return missing
-  if (hasQuorum && supervision.command === undefined) printUsageHints(supervision, status)
-  if (missing !== undefined) screen.print(`${missing}\n`)
+  if (hasQuorum && supervision.command === undefined) printUsageHints(supervision, launcher, status)
+  if (missing !== undefined) screen.printError(`${missing}\n`)
   const what = hasDaemons ? 'the cluster; its' : 'the monitors; their'
   if (supervision.command === undefined)
     screen.print(`${supervision.howToStop} stops ${what} data stays in ${cluster.directory}.`)
@@ -251,13 +231,17 @@ const bringUp = async (supervision: SuperviseOptions, group: ProcessGroup): Prom
 }
 
 /** Shows the cluster's state, and how to use it. */
-const printUsageHints = ({ cluster, screen, statusPages: pages }: SuperviseOptions, status: string): void => {
+const printUsageHints = (
+  { cluster, screen, statusPages: pages }: SuperviseOptions,
+  { gateway }: Launcher,
+  status: string,
+): void => {
   screen.print(`
 ${status.trimEnd()}
 
 To use it from another terminal:
 
-  ${shellCommands(cluster).join('\n  ')}${hasGateway(cluster) ? `\n  . ${shellQuote(gatewayFile(cluster))}` : ''}
+  ${shellCommands(cluster).join('\n  ')}${gateway ? `\n  . ${shellQuote(gatewayFile(cluster))}` : ''}
   ${isInstalled('ceph') || 'PATH' in pathVariable(cluster, {}) ? 'ceph' : `${shellQuote(process.argv[1] ?? 'monclave')} ceph`} -s
 
 Its pools are protected from deletion by default. To allow it: ceph config set mon mon_allow_pool_delete true

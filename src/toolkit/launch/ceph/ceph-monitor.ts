@@ -1,7 +1,7 @@
 /** Ceph's own monitor in place of Monclave's, as a control: a test that fails with both does not fail because of Monclave's. */
 import * as E from 'fp-ts/lib/Either.js'
 import type { ChildProcess } from 'node:child_process'
-import { existsSync, rmSync } from 'node:fs'
+import { chmodSync, existsSync, mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { CRYPTO_TYPE } from '#ceph/codec/type/crypto-type.ts'
 import { optionNameOf } from '#ceph/config/conf-file.ts'
@@ -18,6 +18,8 @@ export type CephMonitor = Pick<CephPrograms, 'root'>
 
 /** An empty file in the directory of a cluster that was created with Ceph's monitors. */
 const CEPH_MON_FILE = 'monclave.ceph-mon'
+
+const DIRECTORY_MODE = 0o700
 
 export const forCephMon = (kind: ClusterSpec): ClusterSpec => ({
   ...kind,
@@ -70,11 +72,18 @@ export const runCephMonitorTool = (
   return runForOutput(command, { variables, cwd: '/' })
 }
 
-/** Creates the stores that are missing. Errors: a message for the user. */
+/** Creates the stores that are missing. All get a private directory, because Ceph lets everybody read their files. Errors: a message for the user. */
 export const createCephMonitors = async (
   program: CephMonitor,
   cluster: LocalCluster,
 ): Promise<E.Either<string, unknown>> => {
+  for (const { directory } of cluster.monitors) {
+    const hidden = trySystemCall(() => {
+      mkdirSync(directory, { recursive: true, mode: DIRECTORY_MODE })
+      chmodSync(directory, DIRECTORY_MODE)
+    })
+    if (E.isLeft(hidden)) return E.left(`${directory}: ${hidden.left}`)
+  }
   const missing = cluster.monitors.filter(({ directory }) => !existsSync(join(directory, 'store.db')))
   const results = missing.map(async (monitor) => {
     const options = ['--mkfs', '--keyring', cluster.keyring, ...mkfsSources(cluster)]

@@ -10,11 +10,13 @@ import { trySystemCall } from '#io/os/system-error.ts'
 import { FIRST_MAP_FILE } from '#toolkit/simulation/plan.ts'
 import { type OsdDump, RATIOS } from '../daemon/osd-dump.ts'
 import type { Commands } from '../first-commands.ts'
-import type { ClusterFiles } from '../local-cluster.ts'
+import { type ClusterFiles, HOST } from '../local-cluster.ts'
 import { confValue } from '../setting/settings.ts'
+import { placeFaults } from './crush-places.ts'
 
-interface MapFault {
+export interface MapFault {
   readonly text: string
+  /** To be sent in this order. */
   readonly undo: Commands
 }
 
@@ -93,8 +95,34 @@ const quotaFaults = (map: OsdDump, first: OsdMap | undefined): readonly MapFault
     return undo.length === 0 ? [] : [{ text: `pool ${pool.pool_name} has a quota`, undo }]
   })
 
-export const mapFaults = (cluster: ClusterFiles, map: OsdDump): readonly MapFault[] => {
+/**
+ * All entries but the fences of replaced daemons. Such a fence names one process of this machine, by a port and a nonce. Those of a manager's
+ * clients have no port, and expire together with it. Source: ceph src/mon/MgrMonitor.cc drop_active; MDSMonitor.cc fail_mds_gid.
+ */
+export const blocklistFaults = (map: OsdDump): readonly MapFault[] => {
+  const entries = Object.entries(map.blocklist)
+  const isReplaced = (address: string): boolean =>
+    address.startsWith(`${HOST}:`) &&
+    !/:0\/|\/0$/.test(address) &&
+    !map.osds.some(({ public_addr: own }) => own === address)
+  const fenceEnds = new Set(entries.flatMap(([address, end]) => (isReplaced(address) ? end : [])))
+  const fault = (address: string, ...words: readonly string[]): MapFault => ({
+    text: `${address} is blocklisted`,
+    undo: [['osd', 'blocklist', ...words, 'rm', address]],
+  })
+  return [
+    ...entries.flatMap(([address, end]) => (fenceEnds.has(end) ? [] : fault(address))),
+    ...Object.keys(map.range_blocklist ?? {}).map((range) => fault(range.replace('cidr:', ''), 'range')),
+  ]
+}
+
+/** Errors: a message for the user. */
+export const mapFaults = async (
+  cluster: ClusterFiles,
+  map: OsdDump,
+): Promise<E.Either<string, readonly MapFault[]>> => {
   const first = simulatedMap(cluster)
-  const finders = [flagFaults, groupFaults, weightFaults, quotaFaults]
-  return [...ratioFaults(cluster, map), ...finders.flatMap((find) => find(map, first))]
+  const finders = [flagFaults, groupFaults, weightFaults, quotaFaults, blocklistFaults]
+  const faults = [...ratioFaults(cluster, map), ...finders.flatMap((find) => find(map, first))]
+  return E.map((misplaced: readonly MapFault[]) => [...faults, ...misplaced])(await placeFaults(cluster))
 }

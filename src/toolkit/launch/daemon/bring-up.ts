@@ -5,10 +5,10 @@ import { awakeMs } from '#io/os/clock.ts'
 import { runQuorumCommand } from '#toolkit/client/ceph-command.ts'
 import { hasTriedRespawn, startDaemon, type CephPrograms } from '../ceph/ceph-programs.ts'
 import { runCommands } from '../first-commands.ts'
-import { beginTls, startGateway } from '../gateway/gateway.ts'
+import { beginTls, type GatewayOwner, startGateway } from '../gateway/gateway.ts'
+import { externalUrlOf, portOf, previousGateway } from '../gateway/gateway-client.ts'
 import type { GatewayOptions } from '../gateway/gateway-options.ts'
 import { type ClusterFiles, HOST } from '../local-cluster.ts'
-import type { ProcessGroup } from '../process/process-group.ts'
 import { rememberingStatus, type Screen } from '../screen.ts'
 import { confValue } from '../setting/settings.ts'
 import { sendSimulationRequest, hasSimulation, startSimulation } from '../simulation.ts'
@@ -48,9 +48,8 @@ export interface DaemonPlan {
 }
 
 interface BringUpContext {
-  readonly cluster: ClusterFiles
-  readonly group: ProcessGroup
-  readonly screen: Screen
+  readonly launcher: GatewayOwner
+  readonly screen: Pick<Screen, 'print' | 'setStatus'>
   /** When the startup began, as a value of `awakeMs()`. */
   readonly startedMs: number
 }
@@ -75,7 +74,8 @@ export const bringUpDaemons = (
   plan: DaemonPlan,
 ): (() => Promise<E.Either<string, void>>) => {
   const context = { ...given, screen: rememberingStatus(given.screen) }
-  const { cluster, group, screen } = context
+  const { launcher, screen } = context
+  const { cluster, group } = launcher
   const { programs, daemons, store, pools = [], rgw } = plan
   const osds = daemons.filter(({ kind }) => kind === 'osd')
   const keptDaemons = daemons.filter(isProvisioned)
@@ -91,9 +91,13 @@ export const bringUpDaemons = (
   }
   const serveS3 = async (options: GatewayOptions): Promise<E.Either<string, void>> => {
     screen.setStatus('waiting for the S3 gateway, which needs active PGs')
-    const access = await startGateway(programs, cluster, group, options, tls)
+    const previous = previousGateway(cluster)
+    const access = await startGateway(programs, launcher, options, tls)
     if (E.isLeft(access)) return access
-    const { url, address = HOST, externalUrl = address } = access.right
+    const { url, address = HOST } = access.right
+    const externalUrl = externalUrlOf(access.right) ?? address
+    if (previous !== undefined && portOf(previous) !== portOf(access.right))
+      screen.print(`S3 is no longer at ${previous.url}`)
     screen.print(`S3 at ${url} after ${secondsSince(context.startedMs)}`)
     if (address !== HOST) screen.print(`S3 also at ${externalUrl}, for everyone who can reach ${address}`)
     return E.right(undefined)
@@ -122,7 +126,11 @@ export const bringUpDaemons = (
   }
 }
 
-const keepDaemon = ({ cluster, group }: BringUpContext, plan: DaemonPlan, daemon: LocalDaemon): void => {
+const keepDaemon = (
+  { launcher: { cluster, group } }: BringUpContext,
+  plan: DaemonPlan,
+  daemon: LocalDaemon,
+): void => {
   const { programs, daemons } = plan
   const needsShutdown = isMemstore(daemon)
   // A test may let an OSD crash, which then recovers from the others.
@@ -144,9 +152,10 @@ const keepDaemon = ({ cluster, group }: BringUpContext, plan: DaemonPlan, daemon
 
 /** Says what the start waits for, and what the monitors find wrong. The status line is shown only on a terminal. */
 const reportWait = async (
-  { cluster: { directory }, group, screen, startedMs }: BringUpContext,
+  { launcher: { cluster, group }, screen, startedMs }: BringUpContext,
   status: string,
 ): Promise<void> => {
+  const { directory } = cluster
   const health = E.toUnion(await runQuorumCommand(directory, ['health'])).trim()
   if (!group.isStopping())
     screen.print(
@@ -186,7 +195,7 @@ interface ReadinessCheck {
 }
 
 const createReadinessCheck = (
-  { cluster: { directory } }: BringUpContext,
+  { directory }: ClusterFiles,
   daemons: readonly LocalDaemon[],
 ): ReadinessCheck => {
   const countOf = (wanted: DaemonKind): number => daemons.filter(({ kind }) => kind === wanted).length
@@ -213,8 +222,9 @@ const awaitHealth = async (
   context: BringUpContext,
   daemons: readonly LocalDaemon[],
 ): Promise<E.Either<string, void>> => {
-  const { cluster, group, screen, startedMs } = context
-  const readiness = createReadinessCheck(context, daemons)
+  const { launcher, screen, startedMs } = context
+  const { cluster, group } = launcher
+  const readiness = createReadinessCheck(cluster, daemons)
   const announcedSteps = new Set<string>()
   const seconds = (): string => secondsSince(startedMs)
   let deadlineMs = awakeMs() + WAIT_MS

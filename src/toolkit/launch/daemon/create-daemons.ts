@@ -96,7 +96,8 @@ const FOR_RESETS = Object.fromEntries(['hdd', 'ssd', 'hybrid'].map((type) => [`o
 /** Options for running a daemon, as opposed to creating it. */
 export const runOptions = ({ release }: CephPrograms, daemon: LocalDaemon): readonly string[] => {
   const bytes = storeSizeOf(daemon)
-  const memstore = { 'memstore-device-bytes': bytes }
+  // Memstore would recover snapshots with wrong data: docs/reference/findings.md.
+  const memstore = { 'memstore-device-bytes': bytes, 'osd-recover-clone-overlap': 'false' }
   // The benchmark writes 400 MiB before the OSD boots. Source: ceph src/osd/OSD.cc maybe_override_max_osd_capacity_for_qos.
   const mclock = release >= RELEASE.quincy ? { 'osd-mclock-skip-benchmark': 'true' } : {}
   const defaults = {

@@ -3,9 +3,8 @@ import * as E from 'fp-ts/lib/Either.js'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { awakeMs } from '#io/os/clock.ts'
-import { gatewayAccess } from '../gateway/gateway-client.ts'
+import type { ServedCluster } from '../gateway/gateway-client.ts'
 import { askGateway } from '../gateway/gateway-request.ts'
-import type { ClusterFiles } from '../local-cluster.ts'
 import { exitLogLines } from '../process/process-group.ts'
 import { queryDaemonState } from './cluster-state.ts'
 import { awaitOsdUp } from './osd-faults.ts'
@@ -18,13 +17,12 @@ const STARTED = /^(?:active|standby|up:active|up:standby.*|leader|peon|probing)$
 
 /** The state that the daemon reports; undefined if it does not reply. */
 export const daemonState = async (
-  cluster: ClusterFiles,
+  cluster: ServedCluster,
   name: string,
   timeoutMs?: number,
 ): Promise<string | undefined> => {
   if (name !== 'rgw') return queryDaemonState(name, join(cluster.directory, `ceph-${name}.asok`), timeoutMs)
-  const access = gatewayAccess(cluster)
-  const reply = access && (await askGateway(access, 'GET', '/', {}, GATEWAY_TIMEOUT_MS))
+  const reply = cluster.gateway && (await askGateway(cluster.gateway, 'GET', '/', {}, GATEWAY_TIMEOUT_MS))
   // An error code is a reply too: a test may have changed the user's keys.
   return reply !== undefined && (E.isRight(reply) || /^\w+$/.test(reply.left)) ? 'active' : undefined
 }
@@ -37,7 +35,7 @@ export const awaitResumed: typeof awaitDaemon = async (cluster, name, isRunning)
 
 /** Waits until a daemon has started. Errors: a message with lines of its log. */
 export const awaitDaemon = async (
-  cluster: ClusterFiles,
+  cluster: ServedCluster,
   name: string,
   isRunning: () => Promise<boolean>,
 ): Promise<E.Either<string, void>> => {

@@ -45,6 +45,9 @@ export const OsdDump = t.type({
     }),
   ),
   pg_temp: t.UnknownArray,
+  /** By address, when the entry expires. */
+  blocklist: t.record(t.string, t.string),
+  range_blocklist: t.union([t.record(t.string, t.string), t.undefined]),
   crush_node_flags: FlagsByName,
   device_class_flags: FlagsByName,
 })

@@ -5,10 +5,9 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { decodeJsonReply } from '#base/decode-json.ts'
 import { toolsDirectory } from '../environment.ts'
-import type { ClusterFiles } from '../local-cluster.ts'
 import { runForOutput } from '../process/child-process.ts'
 import { readList } from '../remembered-list.ts'
-import { type GatewayAccess, gatewayAccess } from './gateway-client.ts'
+import type { GatewayAccess, ServedCluster } from './gateway-client.ts'
 import { askGateway } from './gateway-request.ts'
 
 type Outcome = Promise<E.Either<string, void>>
@@ -27,7 +26,7 @@ export const createBuckets = async (access: GatewayAccess, names: readonly strin
 }
 
 /** Replaces the buckets, and frees their space: the gateway's collector would keep all but the first 4 MiB of each object for two hours. */
-export const resetS3 = (cluster: ClusterFiles): Outcome => {
+export const resetS3 = (cluster: ServedCluster): Outcome => {
   const fetched = join(toolsDirectory(cluster), 'radosgw-admin')
   const program = existsSync(fetched) ? fetched : 'radosgw-admin'
   return replaceBuckets(cluster, () =>
@@ -40,10 +39,10 @@ export const resetS3 = (cluster: ClusterFiles): Outcome => {
  * Errors: a message for the user.
  */
 export const replaceBuckets = async (
-  cluster: ClusterFiles,
+  cluster: ServedCluster,
   whenDeleted: () => Promise<E.Either<string, unknown>>,
 ): Outcome => {
-  const access = gatewayAccess(cluster)
+  const access = cluster.gateway
   if (access === undefined)
     return E.left('the cluster has no S3 gateway; start it with --rgw (in the library: rgw)')
   const first = readList(cluster, 'buckets')

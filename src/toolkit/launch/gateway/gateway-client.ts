@@ -1,14 +1,15 @@
-/** What the clients of a local cluster's S3 gateway need. The file `s3.env` sets their environment variables, in shell syntax. */
+/** What the clients of a local cluster's S3 gateway need. */
 import * as E from 'fp-ts/lib/Either.js'
 import { randomBytes } from 'node:crypto'
-import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { shellQuote } from '#base/shell-quote.ts'
+import { replaceFileSync } from '#io/os/replace-file.ts'
 import { trySystemCall } from '#io/os/system-error.ts'
 import { findFreePortBase, checkPortsFree } from '../cluster-location.ts'
 import { buildVariables, cephVariables, pathVariable, withoutOverrides } from '../environment.ts'
 import { type ClusterFiles, HOST } from '../local-cluster.ts'
-import { externalHosts, type GatewayAddress, withPort } from './gateway-address.ts'
+import { externalHosts, withPort } from './gateway-address.ts'
 import { type GatewayOptions, MAIN_USER, mainUserId } from './gateway-options.ts'
 
 /**
@@ -45,23 +46,12 @@ const credentialsFile = ({ directory }: ClusterFiles): string => join(directory,
 /** Whether the cluster has ever had a gateway. Like the other daemons, the gateway is then started with the cluster every time. */
 export const hasGateway = (cluster: Located): boolean => existsSync(gatewayFile(cluster))
 
-const gatewayVariables = (cluster: Located): Variables => {
-  const text = hasGateway(cluster) ? readFileSync(gatewayFile(cluster), 'utf8') : ''
-  return Object.fromEntries(
-    [...text.matchAll(/^export (\w+)=(.*)$/gm)].map(([, name = '', value = '']) => [
-      name,
-      // Reverses shellQuote.
-      value.replace(/'([^']*)'|\\(')/g, '$1$2'),
-    ]),
-  )
-}
-
 /** How a client reaches the gateway as its main user. */
-export interface GatewayAccess extends GatewayAddress {
+export interface GatewayAccess {
   /** On loopback. */
   readonly url: string
-  /** For other clients, if the user has named an address or a host name. */
-  readonly externalUrl: string | undefined
+  readonly address: string | undefined
+  readonly hostname: string | undefined
   /** `NAME` or `TENANT$NAME`. */
   readonly user: string
   readonly accessKey: string
@@ -70,32 +60,70 @@ export interface GatewayAccess extends GatewayAddress {
   readonly ca: string | undefined
 }
 
-/** Undefined if the cluster has no gateway. */
-export const gatewayAccess = (cluster: Located): GatewayAccess | undefined => {
-  const {
-    AWS_ENDPOINT_URL: url,
-    MONCLAVE_S3_USER: user = MAIN_USER,
-    MONCLAVE_S3_ADDRESS: address,
-    MONCLAVE_S3_HOSTNAME: hostname,
-    MONCLAVE_S3_EXTERNAL_URL: externalUrl,
-    AWS_ACCESS_KEY_ID: accessKey = '',
-    AWS_SECRET_ACCESS_KEY: secretKey = '',
-  } = gatewayVariables(cluster)
+type Endpoint = Omit<GatewayAccess, 'ca'>
+
+/** A cluster, and the gateway that its launcher has started. */
+export interface ServedCluster extends ClusterFiles {
+  readonly gateway: GatewayAccess | undefined
+}
+
+/**
+ * What the previous start has chosen, from the file `s3.env`. Only a start may use it: another gateway may have that address now. Undefined if
+ * the cluster has had no gateway.
+ */
+export const previousGateway = (cluster: Located): Endpoint | undefined => {
+  const text = hasGateway(cluster) ? readFileSync(gatewayFile(cluster), 'utf8') : ''
+  // Reverses shellQuote.
+  const valueOf = (name: string): string | undefined =>
+    new RegExp(`^export ${name}=(.*)$`, 'm').exec(text)?.[1]?.replace(/'([^']*)'|\\(')/g, '$1$2')
+  const url = valueOf('AWS_ENDPOINT_URL')
   if (url === undefined) return undefined
-  const ca = trySystemCall(() => readFileSync(tlsFile(cluster, 'ca.pem'), 'utf8'))
   return {
     url,
-    externalUrl,
-    address,
-    hostname,
-    user,
-    accessKey,
-    secretKey,
-    ca: url.startsWith('https:') && E.isRight(ca) ? ca.right : undefined,
+    address: valueOf('MONCLAVE_S3_ADDRESS'),
+    hostname: valueOf('MONCLAVE_S3_HOSTNAME'),
+    user: valueOf('MONCLAVE_S3_USER') ?? MAIN_USER,
+    accessKey: valueOf('AWS_ACCESS_KEY_ID') ?? '',
+    secretKey: valueOf('AWS_SECRET_ACCESS_KEY') ?? '',
   }
 }
 
-export const portOf = ({ url }: GatewayAccess): number => Number(url.split(':').at(-1))
+export const portOf = ({ url }: Endpoint): number => Number(url.split(':').at(-1))
+
+export const hasTls = ({ url }: Endpoint): boolean => url.startsWith('https:')
+
+const urlOf = (tls: boolean, host: string, port: number): string =>
+  `${tls ? 'https' : 'http'}://${withPort(host, port)}`
+
+/** For other clients, if the user has named an address or a host name. */
+export const externalUrlOf = (gateway: Endpoint): string | undefined =>
+  externalHosts(gateway).map((host) => urlOf(hasTls(gateway), host, portOf(gateway)))[0]
+
+const gatewayVariables = (cluster: Located, gateway: Endpoint): Variables => {
+  const { url, address, hostname } = gateway
+  const external = externalUrlOf(gateway)
+  return {
+    MONCLAVE_S3_USER: gateway.user,
+    AWS_ACCESS_KEY_ID: gateway.accessKey,
+    AWS_SECRET_ACCESS_KEY: gateway.secretKey,
+    AWS_ENDPOINT_URL: url,
+    ...(address === undefined ? {} : { MONCLAVE_S3_ADDRESS: address }),
+    ...(hostname === undefined ? {} : { MONCLAVE_S3_HOSTNAME: hostname }),
+    ...(external === undefined ? {} : { MONCLAVE_S3_EXTERNAL_URL: external }),
+    ...Object.fromEntries(
+      hasTls(gateway) ? TRUST_VARIABLES.map((name) => [name, tlsFile(cluster, 'bundle.pem')]) : [],
+    ),
+    // Set the following variables too; otherwise the values in the user's environment would take precedence.
+    AWS_ENDPOINT_URL_S3: url,
+    AWS_ENDPOINT_URL_STS: url,
+    AWS_ENDPOINT_URL_IAM: url,
+    AWS_IGNORE_CONFIGURED_ENDPOINT_URLS: 'false',
+    AWS_REGION: REGION,
+    AWS_DEFAULT_REGION: REGION,
+    // By default the AWS SDKs send a stream with a trailing checksum, which radosgw 16 refuses with HTTP 411.
+    AWS_REQUEST_CHECKSUM_CALCULATION: 'when_required',
+  }
+}
 
 /** Undefined without TLS. Java splits JAVA_TOOL_OPTIONS at blanks outside of quotes, and has no escape character. */
 const javaTrustOption = (cluster: ClusterFiles, url: string): string | undefined => {
@@ -109,29 +137,32 @@ const javaTrustOption = (cluster: ClusterFiles, url: string): string | undefined
 const NO_JAVA_PASSWORD = '-Djavax.net.ssl.trustStorePassword='
 
 /** The gateway's variables, with those that extend the user's values. Clients differ in which spelling of `no_proxy` they prefer. */
-const extendedVariables = (cluster: ClusterFiles, inherited: NodeJS.ProcessEnv): Variables => {
-  const variables = gatewayVariables(cluster)
-  const url = variables['AWS_ENDPOINT_URL']
-  if (url === undefined) return variables
+const extendedVariables = (cluster: ServedCluster, inherited: NodeJS.ProcessEnv): Variables => {
+  const { gateway } = cluster
+  if (gateway === undefined) return {}
   const { no_proxy: lower = '', NO_PROXY: upper = '', JAVA_TOOL_OPTIONS: java = '' } = inherited
   // An asterisk means all hosts only if it stands alone.
   const direct = (hosts: string): string => (hosts === '*' ? hosts : `${hosts}${hosts && ','}${DIRECT_HOSTS}`)
-  const trust = javaTrustOption(cluster, url)
+  const trust = javaTrustOption(cluster, gateway.url)
   const password = java.includes(NO_JAVA_PASSWORD) ? NO_JAVA_PASSWORD : ''
   return {
-    ...variables,
+    ...gatewayVariables(cluster, gateway),
     no_proxy: direct(lower || upper),
     NO_PROXY: direct(upper || lower),
     ...(trust === undefined ? {} : { JAVA_TOOL_OPTIONS: `${java} ${trust} ${password}`.trim() }),
   }
 }
 
-/** The lines of `s3.env` that extend the user's values as `extendedVariables` does. */
-const extendingLines = (cluster: ClusterFiles, url: string): readonly string[] => {
-  const trust = javaTrustOption(cluster, url)
+/** The shell commands that do the same as `commandVariables` does for the gateway. */
+export const gatewayCommands = (cluster: ClusterFiles, gateway: Endpoint): readonly string[] => {
+  const trust = javaTrustOption(cluster, gateway.url)
   const append = (name: string, separator: string, text: string): string =>
     `${name}="\${${name}:+$${name}${separator}}"${shellQuote(text)}`
   return [
+    ...Object.entries(gatewayVariables(cluster, gateway)).map(
+      ([name, value]) => `export ${name}=${shellQuote(value)}`,
+    ),
+    `unset ${REMOVED_VARIABLES.join(' ')}`,
     ': "${no_proxy:=${NO_PROXY-}}" "${NO_PROXY:=$no_proxy}"',
     ...['no_proxy', 'NO_PROXY'].map((name) => `[ "$${name}" = '*' ] || ${append(name, ',', DIRECT_HOSTS)}`),
     'export no_proxy NO_PROXY',
@@ -149,7 +180,7 @@ const extendingLines = (cluster: ClusterFiles, url: string): readonly string[] =
  * Returns the environment variables for a client of the cluster. The value is undefined for a variable that the client must not inherit.
  */
 export const commandVariables = (
-  cluster: ClusterFiles,
+  cluster: ServedCluster,
   inherited = process.env,
 ): Readonly<Record<string, string | undefined>> => ({
   ...withoutOverrides(inherited),
@@ -157,13 +188,13 @@ export const commandVariables = (
   ...pathVariable(cluster, inherited),
   ...buildVariables(cluster, inherited),
   ...extendedVariables(cluster, inherited),
-  ...Object.fromEntries(hasGateway(cluster) ? REMOVED_VARIABLES.map((name) => [name, undefined]) : []),
+  ...Object.fromEntries(cluster.gateway ? REMOVED_VARIABLES.map((name) => [name, undefined]) : []),
 })
 
 /** Like `commandVariables`, for a caller that can only add variables to `inherited`: a profile named there is replaced by the gateway's. */
-export const clientVariables = (cluster: ClusterFiles, inherited = process.env): Variables => {
-  const profiles = hasGateway(cluster) ? PROFILE_VARIABLES.filter((name) => name in inherited) : []
-  const tokens = hasGateway(cluster) ? TOKEN_VARIABLES.filter((name) => name in inherited) : []
+export const clientVariables = (cluster: ServedCluster, inherited = process.env): Variables => {
+  const profiles = cluster.gateway ? PROFILE_VARIABLES.filter((name) => name in inherited) : []
+  const tokens = cluster.gateway ? TOKEN_VARIABLES.filter((name) => name in inherited) : []
   return {
     ...cephVariables(cluster, inherited),
     ...extendedVariables(cluster, inherited),
@@ -174,53 +205,48 @@ export const clientVariables = (cluster: ClusterFiles, inherited = process.env):
 }
 
 /** What `options` leave open is as at the previous start; the port only if it is still free. */
-const chooseVariables = async (cluster: ClusterFiles, options: GatewayOptions) => {
-  const previous = gatewayAccess(cluster)
+export const chooseEndpoint = async (cluster: ClusterFiles, options: GatewayOptions): Promise<Endpoint> => {
+  const previous = previousGateway(cluster)
   const previousPort = previous === undefined ? 0 : portOf(previous)
   const isFree = previousPort > 0 && (await checkPortsFree([previousPort])) === undefined
-  const { port = 0, tls = previous?.url.startsWith('https:') === true } = options
+  const { port = 0, tls = previous !== undefined && hasTls(previous) } = options
   const { address = previous?.address, hostname = previous?.hostname } = options
-  const chosenPort = port > 0 ? port : isFree ? previousPort : await findFreePortBase(1)
-  const urlAt = (host: string): string => `${tls ? 'https' : 'http'}://${withPort(host, chosenPort)}`
-  const url = urlAt(HOST)
-  const [external] = externalHosts({ address, hostname })
   const user = mainUserId(options, previous?.user)
   // A former main user keeps its keys.
   const keys = previous?.user === user ? previous : undefined
   return {
-    MONCLAVE_S3_USER: user,
-    AWS_ACCESS_KEY_ID: options.accessKey ?? keys?.accessKey ?? randomBytes(10).toString('hex'),
-    AWS_SECRET_ACCESS_KEY: options.secretKey ?? keys?.secretKey ?? randomBytes(20).toString('hex'),
-    AWS_ENDPOINT_URL: url,
-    ...(address === undefined ? {} : { MONCLAVE_S3_ADDRESS: address }),
-    ...(hostname === undefined ? {} : { MONCLAVE_S3_HOSTNAME: hostname }),
-    ...(external === undefined ? {} : { MONCLAVE_S3_EXTERNAL_URL: urlAt(external) }),
-    ...Object.fromEntries(tls ? TRUST_VARIABLES.map((name) => [name, tlsFile(cluster, 'bundle.pem')]) : []),
-    // Set the following variables too; otherwise the values in the user's environment would take precedence.
-    AWS_ENDPOINT_URL_S3: url,
-    AWS_ENDPOINT_URL_STS: url,
-    AWS_ENDPOINT_URL_IAM: url,
-    AWS_IGNORE_CONFIGURED_ENDPOINT_URLS: 'false',
-    AWS_REGION: REGION,
-    AWS_DEFAULT_REGION: REGION,
-    // By default the AWS SDKs send a stream with a trailing checksum, which radosgw 16 refuses with HTTP 411.
-    AWS_REQUEST_CHECKSUM_CALCULATION: 'when_required',
+    url: urlOf(tls, HOST, port > 0 ? port : isFree ? previousPort : await findFreePortBase(1)),
+    ...{ address, hostname, user },
+    accessKey: options.accessKey ?? keys?.accessKey ?? randomBytes(10).toString('hex'),
+    secretKey: options.secretKey ?? keys?.secretKey ?? randomBytes(20).toString('hex'),
   }
 }
 
-/** Writes the files from which clients get the gateway's address and keys, and returns the variables. Errors: a message for the user. */
-export const writeClientFiles = async (cluster: ClusterFiles, options: GatewayOptions = {}) => {
-  const variables = await chooseVariables(cluster, options)
-  const { AWS_ACCESS_KEY_ID: id, AWS_SECRET_ACCESS_KEY: secret } = variables
-  const lines = [
-    ...Object.entries(variables).map(([name, value]) => `export ${name}=${shellQuote(value)}`),
-    `unset ${REMOVED_VARIABLES.join(' ')}`,
-    ...extendingLines(cluster, variables.AWS_ENDPOINT_URL),
-  ]
-  const writeResult = trySystemCall(() => {
-    const profile = `[${PROFILE}]\naws_access_key_id = ${id}\naws_secret_access_key = ${secret}\n`
-    writeFileSync(credentialsFile(cluster), profile, { mode: 0o600 })
-    writeFileSync(gatewayFile(cluster), `${lines.join('\n')}\n`, { mode: 0o600 })
-  })
-  return E.isLeft(writeResult) ? E.left(`${gatewayFile(cluster)}: ${writeResult.left}`) : E.right(variables)
+/** Writes the files with the gateway's address and keys, for shells, for AWS's SDKs, and for the next start. Errors: a message for the user. */
+export const writeClientFiles = (cluster: ClusterFiles, gateway: Endpoint): E.Either<string, void> =>
+  E.mapLeft((why: string) => `${gatewayFile(cluster)}: ${why}`)(
+    trySystemCall(() => {
+      const profile = `[${PROFILE}]\naws_access_key_id = ${gateway.accessKey}\naws_secret_access_key = ${gateway.secretKey}\n`
+      // Replaced, because a copy with hard links shares these files with its original.
+      replaceFileSync(credentialsFile(cluster), profile, { mode: 0o600 })
+      replaceFileSync(gatewayFile(cluster), `${gatewayCommands(cluster, gateway).join('\n')}\n`, {
+        mode: 0o600,
+      })
+    }),
+  )
+
+/** Gives the gateway of a copy another port than its original's, which `wantedPort` must not be either. Errors: a message for the user. */
+export const moveGateway = async (
+  cluster: ClusterFiles,
+  wantedPort?: number,
+): Promise<E.Either<string, void>> => {
+  const original = previousGateway(cluster)
+  if (original === undefined) return E.right(undefined)
+  let port = portOf(original)
+  if (port === wantedPort)
+    return E.left(
+      `${cluster.directory} is a copy, and port ${port} is that of its original's S3 gateway; choose another with --rgw-port (in the library: rgw.port), or leave it out`,
+    )
+  while (port === portOf(original)) port = await findFreePortBase(1)
+  return writeClientFiles(cluster, { ...original, url: urlOf(hasTls(original), HOST, port) })
 }

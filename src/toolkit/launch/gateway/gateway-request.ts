@@ -7,7 +7,6 @@ import { now } from '#io/os/clock.ts'
 import type { GatewayAccess } from './gateway-client.ts'
 
 const TIMEOUT_MS = 180_000
-const OK = 200
 
 /**
  * Sends a request with a signature of version 2, and returns the reply's body. Errors: the gateway's error code, such as `AccessDenied`, or why it has
@@ -17,7 +16,7 @@ export const askGateway = (
   { url, accessKey, secretKey, ca }: GatewayAccess,
   method: string,
   path: string,
-  /** The parameters of IAM. */
+  /** Parameters, which are also the content of an object. */
   fields: Readonly<Record<string, string>> = {},
   timeoutMs = TIMEOUT_MS,
 ): Promise<E.Either<string, string>> =>
@@ -41,7 +40,7 @@ export const askGateway = (
       reply.on('data', (chunk: Buffer) => (body += chunk.toString()))
       reply.on('close', () => {
         const code = /Code(?:>|":")(\w+)/.exec(body)?.[1] ?? `HTTP ${reply.statusCode ?? 0}`
-        resolve(reply.statusCode === OK ? E.right(body) : E.left(code))
+        resolve([200, 204].includes(reply.statusCode ?? 0) ? E.right(body) : E.left(code))
       })
     })
       .on('error', ({ message }) => resolve(E.left(message)))

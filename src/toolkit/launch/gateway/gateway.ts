@@ -3,11 +3,10 @@ import * as E from 'fp-ts/lib/Either.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
 import type { ChildProcess } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { expectDefined } from '#base/assert.ts'
 import { RELEASE } from '#ceph/codec/type/release.ts'
 import { describeSystemError, trySystemCall } from '#io/os/system-error.ts'
 import { runQuorumCommand } from '#toolkit/client/ceph-command.ts'
@@ -17,15 +16,32 @@ import { awaitDaemon } from '../daemon/daemon-control.ts'
 import type { ClusterFiles } from '../local-cluster.ts'
 import { portProblemAt } from '../process/monitor-process.ts'
 import { exitLogLines, type ProcessGroup } from '../process/process-group.ts'
-import { addToList, readList } from '../remembered-list.ts'
+import { addToList, isResetUnfinished, readList } from '../remembered-list.ts'
+import { confValue } from '../setting/settings.ts'
 import { prepareTls, type TlsFiles } from './certificates.ts'
 import { gatewayDomains, hostNameProblem, listeningAddresses, withPort } from './gateway-address.ts'
 import { createBuckets } from './gateway-buckets.ts'
-import { type GatewayAccess, gatewayAccess, portOf, tlsFile, writeClientFiles } from './gateway-client.ts'
+import {
+  chooseEndpoint,
+  type GatewayAccess,
+  hasTls,
+  portOf,
+  previousGateway,
+  tlsFile,
+  writeClientFiles,
+} from './gateway-client.ts'
 import { type GatewayOptions, type GatewayUser, parseUserId, userId } from './gateway-options.ts'
 import { createGatewayPools, dropWatches } from './gateway-pools.ts'
 import { askGateway } from './gateway-request.ts'
-import { type Admin, type SavedUser, saveDomains, saveIdentity, saveKeys } from './gateway-users.ts'
+import {
+  type Admin,
+  restoreUser,
+  type SavedUser,
+  saveDomains,
+  saveIdentity,
+  saveKeys,
+  STS_POLICY,
+} from './gateway-users.ts'
 
 const ENTITY = 'client.rgw'
 const CAPS = ['mon', 'allow rw', 'mgr', 'allow rw', 'osd', 'allow rwx']
@@ -40,13 +56,29 @@ const USER_CAPS = [
 ] as const
 const WAIT_MS = 180_000
 const STS_KEY_LENGTH = 16
+/** The default of `rgw_user_max_buckets`. */
+const MAX_BUCKETS = 1000
+
+/** A gateway that has been started. */
+export interface Gateway {
+  readonly access: GatewayAccess
+  /** Removes what keeps the main user from working. Errors: a message for the user. */
+  readonly restoreUser: () => Promise<E.Either<string, void>>
+}
+
+export interface GatewayOwner {
+  readonly cluster: ClusterFiles
+  readonly group: ProcessGroup
+  /** Set when the gateway's process is started. */
+  gateway?: Gateway | undefined
+}
 
 const dataDirectory = ({ directory }: ClusterFiles): string => join(directory, 'rgw')
 
 /** What `options` leave open is as at the previous start. */
 const keptOptions = (cluster: ClusterFiles, options: GatewayOptions) => {
-  const previous = gatewayAccess(cluster)
-  const { tls = previous?.url.startsWith('https:') === true } = options
+  const previous = previousGateway(cluster)
+  const { tls = previous !== undefined && hasTls(previous) } = options
   const { address = previous?.address, hostname = previous?.hostname } = options
   return { previous, tls, address, hostname }
 }
@@ -61,12 +93,12 @@ export const beginTls = (
   return tls ? prepareTls(cluster, root, { address, hostname }, options.buckets) : undefined
 }
 
-/** Creates what the gateway needs, and returns its key. Errors: a message for the user. */
+/** Creates what the gateway needs, and returns its key and its address. Errors: a message for the user. */
 const prepareGateway = async (
   cluster: ClusterFiles,
   options: GatewayOptions,
   tls: TlsFiles | undefined,
-): Promise<E.Either<string, string>> => {
+): Promise<E.Either<string, { readonly key: string; readonly access: GatewayAccess }>> => {
   const { previous, address, hostname } = keptOptions(cluster, options)
   const { port = 0, buckets = [] } = options
   // A bucket of an earlier start may not suit a new host name.
@@ -90,12 +122,14 @@ const prepareGateway = async (
   if (E.isLeft(key)) return key
   const failure = others.find(E.isLeft)
   if (failure !== undefined) return failure
-  const writeResult = trySystemCall(() => {
+  const ca = trySystemCall(() => {
     mkdirSync(dataDirectory(cluster), { recursive: true })
     writeFileSync(join(dataDirectory(cluster), 'keyring'), key.right, { mode: 0o600 })
+    return tls && readFileSync(tlsFile(cluster, 'ca.pem'), 'utf8')
   })
-  if (E.isLeft(writeResult)) return E.left(`${dataDirectory(cluster)}: ${writeResult.left}`)
-  return E.as(await writeClientFiles(cluster, options), key.right)
+  if (E.isLeft(ca)) return E.left(`${dataDirectory(cluster)}: ${ca.left}`)
+  const access = { ...(await chooseEndpoint(cluster, options)), ca: ca.right }
+  return E.as(writeClientFiles(cluster, access), { key: key.right, access })
 }
 
 const frontendOf = (access: GatewayAccess): string => {
@@ -126,68 +160,94 @@ const outputOf = async (
   return hasSucceeded ? output : undefined
 }
 
+const identityOf = (cluster: ClusterFiles): readonly string[] => [
+  ...['-n', ENTITY, '-c', cluster.conf],
+  ...['--keyring', join(dataDirectory(cluster), 'keyring')],
+]
+
+const commandOf = (
+  cluster: ClusterFiles,
+  frontend: string,
+  domains: readonly string[],
+): readonly string[] => [
+  ...['radosgw', '-f', `--default-rgw-data=${dataDirectory(cluster)}`, '--rgw-frontends', frontend],
+  '--default-rgw-s3-auth-use-sts=true',
+  // The zonegroup is called `default`, and clients may name their region for a new bucket. Source: ceph src/rgw/rgw_op.cc RGWCreateBucket.
+  '--default-rgw-relaxed-region-enforcement=true',
+  ...(domains.length === 0 ? [] : [`--default-rgw-dns-name=${domains.join()}`]),
+  // Ceph's defaults for other clients. The gateway's own allow only cephx and secure mode, which the cluster may have turned off.
+  // Source: ceph src/rgw/rgw_main.cc main.
+  ...['--default-ms-mon-client-mode=secure crc', '--default-auth-client-required=cephx, none'],
+  // SSE-C also without TLS: the keys are those of a test.
+  ...['--default-rgw-crypt-require-ssl=false', ...identityOf(cluster)],
+]
+
+const mainUserOf = (
+  { release }: CephPrograms,
+  cluster: ClusterFiles,
+  access: GatewayAccess,
+  options: GatewayOptions,
+) => {
+  const capTypes = USER_CAPS.flatMap(([since, names]) => (since <= release ? names.split(' ') : []))
+  const caps = [...capTypes.map((cap) => `${cap}=*`), options.mainUser?.caps ?? ''].join(';')
+  const maxBuckets = Number(confValue(cluster, 'rgw_user_max_buckets', 'client') ?? MAX_BUCKETS)
+  return { ...options.mainUser, ...access, ...parseUserId(access.user), caps, capTypes, maxBuckets }
+}
+
 /** Starts the gateway, and returns once it serves requests. The OSDs may still be starting. Errors: a message for the user. */
 export const startGateway = async (
   programs: CephPrograms,
-  cluster: ClusterFiles,
-  group: ProcessGroup,
+  launcher: GatewayOwner,
   options: GatewayOptions,
   tls: TlsFiles | undefined,
 ): Promise<E.Either<string, GatewayAccess>> => {
+  const { cluster, group } = launcher
   const log = join(cluster.directory, `${ENTITY}.log`)
-  const mayHaveUser = gatewayAccess(cluster) !== undefined
-  const key = await prepareGateway(cluster, options, tls)
-  if (E.isLeft(key)) return key
-  const access = expectDefined(gatewayAccess(cluster), 'the address of the gateway')
-  const identity = ['-n', ENTITY, '-c', cluster.conf, '--keyring', join(dataDirectory(cluster), 'keyring')]
+  const failed = (what: string) => E.left([`${what}; from ${log}:`, ...exitLogLines(log)].join('\n  '))
+  const mayHaveUser = previousGateway(cluster) !== undefined
+  const prepared = await prepareGateway(cluster, options, tls)
+  if (E.isLeft(prepared)) return prepared
+  const { key, access } = prepared.right
   const place = { conf: cluster.conf, cwd: cluster.directory }
-  const admin: Admin = (args, input = '') =>
-    outputOf(
-      group,
-      log,
-      startProgram(programs, ['radosgw-admin', ...args, ...identity], log, { ...place, hasPipes: true }),
-      input,
-    )
-  const caps = USER_CAPS.flatMap(([release, names]) => (release <= programs.release ? names.split(' ') : []))
+  const admin: Admin = (args, input = '') => {
+    const command = ['radosgw-admin', ...args, ...identityOf(cluster)]
+    return outputOf(group, log, startProgram(programs, command, log, { ...place, hasPipes: true }), input)
+  }
   const completeUser = async (user: GatewayUser, saved: SavedUser | undefined) =>
     saved !== undefined && (await saveKeys(admin, user, saved))
       ? E.right(undefined)
-      : E.left(
-          [`the S3 user ${userId(user)} cannot be created; from ${log}:`, ...exitLogLines(log)].join('\n  '),
-        )
-  const mainCaps = [...caps.map((cap) => `${cap}=*`), options.mainUser?.caps ?? ''].join(';')
-  const mainUser = { ...options.mainUser, ...access, ...parseUserId(access.user), caps: mainCaps }
+      : failed(`the S3 user ${userId(user)} cannot be created`)
+  const mainUser = mainUserOf(programs, cluster, access, options)
   // radosgw-admin must finish once before the gateway starts, since both would create the default zone.
   const savedMainUser = await saveIdentity(admin, mainUser, mayHaveUser)
+  if (savedMainUser === undefined) return failed(`the S3 user ${access.user} cannot be created`)
   const domains = gatewayDomains(access)
   const takesList = programs.release >= RELEASE.tentacle
-  if (savedMainUser !== undefined && !takesList && !(await saveDomains(admin, domains)))
-    return E.left([`the gateway's host names cannot be set; from ${log}:`, ...exitLogLines(log)].join('\n  '))
+  if (!takesList && !(await saveDomains(admin, domains)))
+    return failed("the gateway's host names cannot be set")
   const frontend = frontendOf(access)
-  const stsKey = createHash('sha256').update(key.right).digest('hex').slice(0, STS_KEY_LENGTH)
-  const command = [
-    ...['radosgw', '-f', `--default-rgw-data=${dataDirectory(cluster)}`, '--rgw-frontends', frontend],
-    '--default-rgw-s3-auth-use-sts=true',
-    ...(takesList ? [`--default-rgw-dns-name=${domains.join()}`] : []),
-    // Ceph's defaults for other clients. The gateway's own allow only cephx and secure mode, which the cluster may have turned off.
-    // Source: ceph src/rgw/rgw_main.cc main.
-    ...['--default-ms-mon-client-mode=secure crc', '--default-auth-client-required=cephx, none'],
-    // SSE-C also without TLS: the keys are those of a test.
-    ...['--default-rgw-crypt-require-ssl=false', ...identity],
-  ]
+  const command = commandOf(cluster, frontend, takesList ? domains : [])
+  const stsKey = createHash('sha256').update(key).digest('hex').slice(0, STS_KEY_LENGTH)
   const secretOptions = [`--default-rgw-sts-key=${stsKey}`]
-  if (savedMainUser !== undefined)
-    group.keep({
-      name: 'rgw',
-      log,
-      start: () => startProgram(programs, command, log, { ...place, secretOptions }),
-      beforeRestart: () => dropWatches(cluster),
-    })
+  launcher.gateway = {
+    access,
+    restoreUser: async () =>
+      (await restoreUser(admin, access, mainUser))
+        ? E.right(undefined)
+        : failed(`the S3 user ${access.user} cannot be restored`),
+  }
+  group.keep({
+    name: 'rgw',
+    log,
+    start: () => startProgram(programs, command, log, { ...place, secretOptions }),
+    beforeRestart: () => dropWatches(cluster),
+  })
   const results = await Promise.all([
     // No request before the key is saved, so that the gateway does not cache the user without it.
     TE.flatMap(
       () => completeUser(mainUser, savedMainUser),
-      () => () => awaitDaemon(cluster, 'rgw', () => Promise.resolve(group.isRunning('rgw'))),
+      () => () =>
+        awaitDaemon({ ...cluster, gateway: access }, 'rgw', () => Promise.resolve(group.isRunning('rgw'))),
     )(),
     tls?.bundles ?? E.right(undefined),
     // For the status page: without a manager, the monitors have no other way to know the address.
@@ -198,20 +258,13 @@ export const startGateway = async (
   ])
   const failure = results.find(E.isLeft)
   if (failure !== undefined) return failure
-  await allowSessionTokens(access)
+  // A refusal is no reason to stop: the user may have turned IAM off.
+  await askGateway(access, 'POST', '/', { Action: 'PutUserPolicy', UserName: access.user, ...STS_POLICY })
   return E.as(await addBuckets(cluster, access, options), access)
 }
 
-/** Creates the buckets, and remembers them for a reset. */
+/** Creates the buckets, unless a reset is about to, and remembers them. */
 const addBuckets = async (cluster: ClusterFiles, access: GatewayAccess, { buckets = [] }: GatewayOptions) =>
-  E.flatMap(await createBuckets(access, buckets), () => addToList(cluster, 'buckets', buckets))
-
-const allowSessionTokens = async (access: GatewayAccess): Promise<void> => {
-  const statement = { Effect: 'Allow', Action: 'sts:GetSessionToken', Resource: '*' }
-  const policy = {
-    ...{ Action: 'PutUserPolicy', UserName: access.user, PolicyName: 'monclave-sts' },
-    PolicyDocument: JSON.stringify({ Version: '2012-10-17', Statement: [statement] }),
-  }
-  // A refusal is no reason to stop: the user may have turned IAM off. Source: ceph doc/radosgw/STSLite.rst.
-  await askGateway(access, 'POST', '/', policy)
-}
+  E.flatMap(await createBuckets(access, isResetUnfinished(cluster) ? [] : buckets), () =>
+    addToList(cluster, 'buckets', buckets),
+  )

@@ -68,6 +68,8 @@ export class ProcessGroup {
   hasLostMonitors = false
   /** Resolves when `hasLostMonitors` becomes true. */
   readonly monitorsExited = this.noMonitors.promise
+  /** Called when the result of `stateOf` may have changed. */
+  onChange: () => void = () => undefined
 
   constructor(
     print: (text: string) => void,
@@ -137,6 +139,8 @@ export class ProcessGroup {
     if (this.stopping || this.isRunning(daemon.name)) return
     const child = daemon.start()
     this.add({ ...daemon, child })
+    child.once('exit', () => this.onChange())
+    this.onChange()
     if (daemon.needsShutdown !== true || child.pid === undefined) return
     const cancel = this.isTemporary ? () => undefined : shutDownOnExit(child.pid)
     child.once('exit', cancel)
@@ -175,6 +179,10 @@ export class ProcessGroup {
     return child !== undefined && this.paused.has(child)
   }
 
+  stateOf(name: string): 'running' | 'paused' | 'stopped' {
+    return this.isPaused(name) ? 'paused' : this.isRunning(name) ? 'running' : 'stopped'
+  }
+
   pause(name: string): E.Either<string, void> {
     return this.signal(name, 'SIGSTOP')
   }
@@ -189,6 +197,7 @@ export class ProcessGroup {
     child.kill(signal)
     if (signal === 'SIGSTOP') this.paused.add(child)
     else this.paused.delete(child)
+    this.onChange()
     return E.right(undefined)
   }
 

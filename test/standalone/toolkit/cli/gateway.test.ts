@@ -13,9 +13,11 @@ import {
 
 describe('the environment of a gateway’s clients', () => {
   const directory = mkdtempSync(join(tmpdir(), "gateway 'a' -"))
-  const cluster = { directory, conf: join(directory, 'ceph.conf') }
+  const keys = { user: 'test', accessKey: 'a', secretKey: 's' }
+  const gateway = { url: 'https://127.0.0.1:1', address: undefined, hostname: undefined, ca: '', ...keys }
+  const cluster = { directory, conf: join(directory, 'ceph.conf'), gateway }
   const inherited = { AWS_PROFILE: 'work', AWS_DEFAULT_PROFILE: 'work' }
-  before(() => writeClientFiles(cluster, { tls: true }))
+  before(() => writeClientFiles(cluster, gateway))
   after(() => rmSync(directory, { recursive: true }))
 
   const seen = (script: string, env: NodeJS.ProcessEnv): string => {
@@ -92,7 +94,7 @@ describe('the environment of a gateway’s clients', () => {
   })
 
   it('keeps the profile if there is no gateway', () => {
-    const plain = { directory: join(directory, 'plain'), conf: 'c' }
+    const plain = { directory: join(directory, 'plain'), conf: 'c', gateway: undefined }
     assert.deepEqual(
       [commandVariables(plain), clientVariables(plain, inherited)].map((env) =>
         seen(':', { ...inherited, ...env }),

@@ -158,7 +158,7 @@ describe('monclave run for scripts', () => {
     assert.equal(monclave(['ceph', '-d', cluster, 'osd', 'pool', 'create', 'one', '8']).status, 0)
     const again = monclave(['run', '--detach', '--dir', cluster])
     assert.equal(again.status, 1)
-    assert.match(again.stdout, /running already.*\nTo stop it: monclave stop --dir/)
+    assert.match(again.stderr, /running already.*\nTo stop it: monclave stop --dir/)
     // Clusters on one machine have monitors of the same name, and would remove each other's backups from one directory.
     assert.equal(monclave(['ceph', '-d', cluster, 'tell', 'mon.a', 'backup']).status, 0)
     assert.equal(readdirSync(join(cluster, 'backup/mon.a')).length, 1)
@@ -180,8 +180,8 @@ describe('monclave run for scripts', () => {
     const dir = ['--dir', join(directory, "it's here")]
     const quoted = `--dir '${directory}/it'\\''s here'`
     const port = String(await findFreePortBase(1))
-    const start = (): string => monclave(['run', '--detach', ...dir, ...ONE, '--port', port]).stdout
-    const texts = [start(), start()]
+    const start = () => monclave(['run', '--detach', ...dir, ...ONE, '--port', port])
+    const texts = [start().stdout, start().stderr]
     assert.equal(monclave(['stop', ...dir]).status, 0)
     texts.push(monclave(['ceph', ...dir, '-s']).stderr, monclave(['wait', ...dir, '--timeout', '0']).stderr)
     for (const text of texts) assert.ok(text.includes(quoted), text)

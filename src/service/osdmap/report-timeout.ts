@@ -2,6 +2,8 @@
  * Marks down the OSDs whose beacons have stopped; ../message/beacon-timeout.ts has the rule. A new leader waits for twice
  * mon_osd_report_timeout, also after a brief stall of a monitor: only a beacon tells it how rarely an OSD sends them.
  *
+ * Differs (output): If a leader marks down an OSD that it has never heard, the log gives the whole silence. Ceph leaves out the first
+ * mon_osd_report_timeout.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::handle_osd_timeouts.
  */
 import { withEntries } from '#base/ordered.ts'

@@ -20,6 +20,8 @@ import {
 import { membershipBounds, membershipGraph, SMALL_MODELS } from '../graph/membership/graph.ts'
 import { membershipCode } from '../graph/membership/world.ts'
 import { NVMEOF_MODELS, nvmeofCode, nvmeofGraph } from '../graph/nvmeof/graph.ts'
+import { OSD_MODELS, osdGraph } from '../graph/osd/graph.ts'
+import { osdCode } from '../graph/osd/world.ts'
 import { PAXOS_MODELS, paxosCode, paxosGraph, paxosModel, type PaxosModel } from '../graph/paxos/graph.ts'
 import type { Specification } from '../graph/places.ts'
 import { PRE_VOTE_MODELS, preVoteCode, preVoteGraph } from '../graph/pre-vote/graph.ts'
@@ -157,6 +159,12 @@ export const GRAPH_CHECKS: readonly Check[] = [
     group,
     title: 'src/service: the beacon timeouts of four kinds of daemon',
     run: () => compare('MonBeacon', BEACON_MODELS, beaconGraph, beaconCode),
+  },
+  {
+    name: 'graph/osd',
+    group,
+    title: 'src/service/osdmap: the requests of an OSD, with two faults',
+    run: () => compare('MonOsd', Object.values(OSD_MODELS), osdGraph, osdCode),
   },
   {
     name: 'graph/pre-vote',

@@ -32,6 +32,7 @@ export const MUST_FAIL = {
   'MonRequest-mutant-PendingIgnored': 'Requests: a pending write is not recognized',
   'MonNvmeof-mutant-NoExclude': 'NVMe-oF: a failback ignores a silent gateway',
   'MonBeacon-mutant-Release080': 'Beacons: an outage counts against an MDS',
+  'MonOsd-mutant-Overwrite': 'OSDs: a command overwrites a granted pg_temp',
 }
 
 const checkModel = async (name: string): Promise<CheckResult> => {

@@ -22,6 +22,7 @@ export const MAIN_FILES = {
     'src/service/mdsmap/timeout.ts',
     'src/monitor/commit/leader/timers.ts',
   ],
+  MonOsd: ['src/monitor/client/request/order.ts', 'src/service/osdmap/join/'],
 } as const
 
 export type Specification = keyof typeof MAIN_FILES

@@ -3,23 +3,24 @@
  * cost is about the same for ten entries and for ten thousand.
  */
 import { BTree } from './btree.ts'
+import type { SharedKey } from './shared-map.ts'
 
-type Tree<K extends number | bigint, V> = InstanceType<typeof BTree<K, V>>
+type Tree<K extends SharedKey, V> = InstanceType<typeof BTree<K, V>>
 
-const compare = (a: number | bigint, b: number | bigint): number => (a < b ? -1 : a > b ? 1 : 0)
+const compare = (a: SharedKey, b: SharedKey): number => (a < b ? -1 : a > b ? 1 : 0)
 
-export class Table<K extends number | bigint, V> implements ReadonlyMap<K, V> {
+export class Table<K extends SharedKey, V> implements ReadonlyMap<K, V> {
   private readonly tree: Tree<K, V>
 
   private constructor(tree: Tree<K, V>) {
     this.tree = tree
   }
 
-  static empty<K extends number | bigint, V>(): Table<K, V> {
+  static empty<K extends SharedKey, V>(): Table<K, V> {
     return new Table(new BTree<K, V>(undefined, compare))
   }
 
-  static of<K extends number | bigint, V>(entries: Iterable<readonly [K, V]>): Table<K, V> {
+  static of<K extends SharedKey, V>(entries: Iterable<readonly [K, V]>): Table<K, V> {
     const tree = new BTree<K, V>(undefined, compare)
     for (const [key, value] of entries) tree.set(key, value)
     return new Table(tree)

@@ -42,6 +42,7 @@ import { BEACON } from './beacon.ts'
 import { constantsOf } from './file.ts'
 import { MEMBERSHIP } from './membership.ts'
 import { NVMEOF } from './nvmeof.ts'
+import { OSD } from './osd.ts'
 import { RECOVER } from './recover.ts'
 import { actionOf, type Adapter, replayStates } from './replay.ts'
 import { REQUEST } from './request.ts'
@@ -282,4 +283,5 @@ export const ADAPTERS: Readonly<Record<string, Adapter>> = {
   'MCMonRestore.tla': RESTORE,
   'MCMonNvmeof.tla': NVMEOF,
   'MCMonBeacon.tla': BEACON,
+  'MCMonOsd.tla': OSD,
 }

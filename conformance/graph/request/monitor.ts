@@ -1,6 +1,6 @@
 /**
  * The part of a monitor that spec/MonRequest.tla specifies, with the production dispatch, forwarding, proposals, services and reply
- * cache. Each monitor is a copy of one real leader, and is given its role before each step; its peer is always that leader's rank 1.
+ * cache. Each monitor is a copy of one real leader; see ../leader.ts.
  */
 import { expectDefined, invariant } from '#base/assert.ts'
 import { fifoItems } from '#base/fifo.ts'
@@ -8,28 +8,23 @@ import { sameAddrvec, withNonce } from '#ceph/codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '#ceph/codec/type/entity-name.ts'
 import { ERRNO } from '#ceph/errno.ts'
 import type { Peer } from '#ceph/message/connection.ts'
-import { put, putU64 } from '#ceph/store/transaction.ts'
-import { loadPaxos, PAXOS_PREFIX, type PaxosState } from '#consensus/paxos/state.ts'
-import { acceptedTransaction } from '#consensus/paxos/value.ts'
+import type { PaxosState } from '#consensus/paxos/state.ts'
 import { dispatch } from '#monitor/client/request/dispatch.ts'
 import { forwardToLeader, resendRouted } from '#monitor/client/request/forward.ts'
 import { extractRequests } from '#monitor/client/request/in-progress.ts'
 import { RequestTable } from '#monitor/client/request/request-table.ts'
-import { handleProposalCommitted } from '#monitor/commit/leader/proposal-ended.ts'
-import { writeToStore } from '#monitor/commit/paxos.ts'
-import { createPendings, endProposals, handleProposeTimeout } from '#monitor/commit/proposal.ts'
 import { loadReplies } from '#monitor/commit/reply-cache.ts'
 import { MONITOR_LIMITS } from '#monitor/core/limits.ts'
 import type { MonitorState } from '#monitor/core/state.ts'
 import type { Request } from '#service/contract.ts'
 import { adminPeer } from '#tools/harness/simulated/simulated-peer.ts'
 import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
-import { type Act, arrival, happens, type Outcome, runHandler, STAMP } from '../handlers.ts'
+import { arrival, happens, type Outcome } from '../handlers.ts'
+import { LeaderCode, PEER_RANK } from '../leader.ts'
 import type { RequestModel } from './graph.ts'
 
 const TID = 1n
 const FIRST_CLIENT_CONNECTION = 1000
-const PEER_RANK = 1
 
 const peerOf = (sender: RequestModel['sender'], number: number): Peer => {
   const admin = adminPeer(1 + number)
@@ -44,22 +39,18 @@ const peerOf = (sender: RequestModel['sender'], number: number): Peer => {
   }
 }
 
-export class RequestCode {
+export class RequestCode extends LeaderCode {
   readonly initial: MonitorState
   private readonly model: RequestModel
-  private readonly stamp: typeof STAMP
   private readonly peerConnection: number
 
   constructor(model: RequestModel) {
     const quorum = new SimulatedQuorum({ size: 2, seed: 1, options: { monclave_strict_lease: 'false' } })
     quorum.startAll()
     quorum.ask(0, { prefix: 'auth add', entity: 'client.x' })
+    super(quorum)
     const leader = quorum.mon(0)
-    quorum.until(
-      () => quorum.isQuorum(0, 1) && leader.state.dirty.size === 0 && leader.state.writes.length === 0,
-    )
     this.model = model
-    this.stamp = { ...STAMP, ...quorum.stampOf(leader) }
     this.peerConnection = expectDefined(leader.peers.get(PEER_RANK), 'the connection to the peon')
     const limits = { ...MONITOR_LIMITS, ...(model.bounds.KeptReplies === 1 && { repliesMax: 1 }) }
     this.initial = model.requests.reduce<MonitorState>(
@@ -72,22 +63,6 @@ export class RequestCode {
       },
       { ...leader.state, config: { ...leader.state.config, limits } },
     )
-  }
-
-  private run(state: MonitorState, act: Act): Outcome {
-    return runHandler(state, act, this.stamp)
-  }
-
-  private inRole(state: MonitorState, mode: PaxosState['mode']): MonitorState {
-    const { quorum, paxos } = this.initial
-    const phase = mode === 'electing' ? 'probing' : mode === 'peon.active' ? 'peon' : 'leader'
-    return {
-      ...state,
-      phase,
-      quorum: phase === 'leader' ? quorum : { ...quorum, leader: PEER_RANK },
-      paxos: { ...paxos, mode, stored: state.paxos.stored },
-      areServicesActive: phase === 'leader',
-    }
   }
 
   /** Both requests have the same command. The second `auth rm` must see that the first has removed the entity. */
@@ -183,49 +158,6 @@ export class RequestCode {
 
   private ifPrepared(before: MonitorState, { state }: Outcome): { readonly prepared?: MonitorState } {
     return this.pendingAt(state).length > this.pendingAt(before).length ? { prepared: state } : {}
-  }
-
-  /** The leader, and the value that it proposes. */
-  propose(leader: MonitorState): readonly [MonitorState, Buffer] {
-    const { state } = this.run(this.inRole(leader, 'leader.active'), handleProposeTimeout)
-    const { value } = expectDefined(state.paxos.stored.accepted, 'a proposed value')
-    return [{ ...state, store: leader.store, paxos: leader.paxos }, value]
-  }
-
-  /** Stores a committed value. The reply cache reads its operations, or else the store, as after a sync. */
-  learn(before: MonitorState, value: Buffer, isSynced: boolean): MonitorState {
-    const version = before.paxos.stored.lastCommitted + 1n
-    const ops = [
-      put(PAXOS_PREFIX, `${version}`, value),
-      ...acceptedTransaction(value).ops,
-      putU64(PAXOS_PREFIX, 'last_committed', version),
-    ]
-    const { state } = this.run(this.inRole(before, 'electing'), (turn) => {
-      if (isSynced) {
-        turn.write(ops, { durable: true })
-        turn.defer({ _tag: 'StoreChanged', action: 'StoreReplaced' })
-      } else {
-        writeToStore(turn, { _tag: 'Store', ops, durable: true, then: undefined }, 'paxos.commit_latency')
-        turn.update({ paxos: loadPaxos(turn.state.store) })
-      }
-      turn.defer({ _tag: 'Refresh', then: undefined })
-    })
-    return { ...state, writes: [] }
-  }
-
-  /** The replies that the leader sends after its commit are lost. */
-  commit(leader: MonitorState, value: Buffer): MonitorState {
-    return this.run(this.inRole(this.learn(leader, value, false), 'leader.active'), (turn) => {
-      handleProposalCommitted(turn)
-      createPendings(turn)
-    }).state
-  }
-
-  beginTerm(state: MonitorState): MonitorState {
-    return this.run(this.inRole(state, 'leader.active'), (turn) => {
-      endProposals(turn)
-      createPendings(turn)
-    }).state
   }
 
   restart(state: MonitorState): MonitorState {

@@ -38,6 +38,9 @@ export const recordNewerOsdmap = (turn: Turn<'request'>, request: Request, epoch
   turn.log(0, `osd.${osd} has osdmap ${epoch}, and the newest here is ${map.epoch}`)
 }
 
+/** An OSD that is not active sends no beacon, and its boot may have to wait behind one of the last two. */
+const CONFIRMING: ReadonlySet<string> = new Set(['MOSDBeacon', 'MOSDBoot', 'MOSDFull', 'MOSDMarkMeDead'])
+
 /**
  * After a restore, returns the kv change that clears the mark of an awaited or absent OSD when that OSD reports its epoch. The request must
  * have passed the readability check, so that the store contains that epoch.
@@ -47,7 +50,7 @@ export const restoreConfirmationOf = (
   state: MonitorState,
   { message, session }: Request,
 ): Pick<ServicePendings, 'kv'> | undefined => {
-  if (message._tag !== 'MOSDBoot' && message._tag !== 'MOSDBeacon') return undefined
+  if (!CONFIRMING.has(message._tag) || !('version' in message)) return undefined
   const osd = osdOfRequest({ session })
   const fork = forkOf(state, osd)
   if (fork !== undefined && message.version > fork.epoch) return undefined

@@ -25,6 +25,8 @@ export interface MessageRule {
   readonly aboutEntity?: (message: Message) => EntityName | undefined
   /** The service that handles the message; absent for messages that the monitor handles itself. */
   readonly service?: ServiceName
+  /** It changes nothing for its sender, so it may overtake that sender's other messages; see monitor/client/request/order.ts. */
+  readonly isUnordered?: true
 }
 
 const need = (service: string, perms: string): RequiredCap => ({ service, perms })
@@ -34,13 +36,19 @@ const FROM_MON: MessageRule = { from: 'mon' }
 const FROM_OSD: MessageRule = { from: 'osd', needs: need('osd', 'x'), service: 'osdmap' }
 const FROM_MDS: MessageRule = { from: 'mds', needs: need('mds', 'x'), service: 'mdsmap' }
 const FROM_ACTIVE_MGR: MessageRule = { from: 'active mgr' }
-const READ_PG: MessageRule = { from: 'anybody', needs: need('pg', 'r'), service: 'mgrstat' }
+const READ_PG: MessageRule = {
+  from: 'anybody',
+  needs: need('pg', 'r'),
+  service: 'mgrstat',
+  isUnordered: true,
+}
+const READ_OSD: MessageRule = { ...READ_PG, needs: need('osd', 'r'), service: 'osdmap' }
 
 /** The rule for each accepted message type. Types that are not listed here are only sent by a monitor, never accepted. */
 const RULES = {
   MPing: FROM_ANYBODY,
   MMonGetMap: FROM_ANYBODY,
-  MAuth: { from: 'anybody', service: 'auth' },
+  MAuth: { from: 'anybody', service: 'auth', isUnordered: true },
   MMonSubscribe: { from: 'anybody', checkedBy: 'each subscription' },
   MMonCommand: { from: 'anybody', checkedBy: 'the command' },
   MCommand: { from: 'anybody', checkedBy: 'the command' },
@@ -52,9 +60,10 @@ const RULES = {
     needs: READ_MON,
     aboutEntity: (m) => (m._tag === 'MGetConfig' ? m.name : undefined),
     service: 'config',
+    isUnordered: true,
   },
-  MMonGetOSDMap: { from: 'anybody', needs: need('osd', 'r'), service: 'osdmap' },
-  MMonGetPurgedSnaps: { from: 'anybody', needs: need('osd', 'r'), service: 'osdmap' },
+  MMonGetOSDMap: READ_OSD,
+  MMonGetPurgedSnaps: READ_OSD,
   MStatfs: READ_PG,
   MGetPoolStats: READ_PG,
   MLog: { from: 'anybody', needs: need('log', 'w'), service: 'logm' },

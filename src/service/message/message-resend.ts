@@ -39,7 +39,8 @@ const RESEND_RULES: { readonly [T in ReceivedTag]: ResendRule } = {
   MOSDPGCreated: resentOn('session', 'src/osd/OSD.cc OSDService::send_pg_created'),
   MOSDPGReadyToMerge: resentOn('session', 'src/osd/OSD.cc OSDService::clear_sent_ready_to_merge'),
   MOSDFailure: resentOn('session', 'src/osd/OSD.cc OSD::requeue_failures'),
-  MOSDFull: resentOn('timer', 'src/osd/OSD.cc OSD::tick_without_osd_lock'),
+  // Only an active OSD repeats it on a timer.
+  MOSDFull: resentOn('session', 'src/osd/OSD.cc OSD::_preboot'),
   MOSDBeacon: resentOn('timer', 'src/osd/OSD.cc OSD::tick_without_osd_lock'),
   MOSDMarkMeDown: resentOn('never', 'src/osd/OSD.cc OSDService::prepare_to_stop'),
   MOSDMarkMeDead: resentOn('never', 'src/osd/OSD.cc OSD::_committed_osd_maps'),

@@ -55,6 +55,12 @@ export function* rebuildMap({ full, incrementals }: StoredMap, similarMap?: OsdM
   return map
 }
 
+/** The map of `epoch`; undefined if the epoch never existed or is trimmed. */
+export const storedMapOf = (store: StoreView, epoch: number, similarMap: OsdMap): OsdMap | undefined => {
+  const stored = readStoredMap(store, epoch)
+  return stored && finishWork(rebuildMap(stored, similarMap))
+}
+
 /** The full map of `epoch`, rebuilt if it was pruned; undefined if the epoch never existed or is trimmed. */
 export const fullMapBytes = (store: StoreView, epoch: number, similarMap?: OsdMap): Buffer | undefined => {
   const stored = readStoredMap(store, epoch)

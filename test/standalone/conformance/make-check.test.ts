@@ -30,7 +30,7 @@ describe('make check', () => {
     const failing = manifest.models.filter(({ name, expect }) => name in MUST_FAIL && expect !== 'ok')
     const others = (models: readonly { readonly name: string }[]): readonly string[] =>
       specificationsOf(manifest.models).filter((name) => !specificationsOf(models).includes(name))
-    assert.deepEqual(others(holding), ['MonMembership', 'MonNvmeof', 'MonRecover', 'MonRestore'])
+    assert.deepEqual(others(holding), ['MonMembership', 'MonNvmeof', 'MonOsd', 'MonRecover', 'MonRestore'])
     assert.deepEqual(others(failing), ['MonRecover', 'MonRestore'])
   })
 

@@ -43,8 +43,8 @@ describe('the joined incremental of an epoch', () => {
   it(`gives the working map byte for byte, in which Ceph finds each pool by its name, SEED=${SEED}`, () => {
     const wrong: string[] = []
     const counts = { shared: 0, refused: 0 }
-    const checkedJoin: typeof join = (context, working, step) => {
-      const joined = join(context, working, step)
+    const checkedJoin: typeof join = (context, working, step, author) => {
+      const joined = join(context, working, step, author)
       const committed = context.committed.osdmap.map
       if (working.state.map !== committed) counts[joined === undefined ? 'refused' : 'shared']++
       if (joined === undefined) return undefined

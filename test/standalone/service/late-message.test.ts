@@ -71,12 +71,14 @@ const down = (osd: number): Paths => [
 /** What a late message may change: only what it is about, and only while nothing shows that it is outdated. */
 const EXCEPTIONS: { readonly [T in SentTag]: (m: Extract<Message, { _tag: T }>, at: Arrival) => Paths } = {
   // As in Ceph, the boot of an earlier process cannot be told from that of a new process with an old map.
-  MOSDBoot: (m, at) =>
-    when(
+  MOSDBoot: (m, at) => [
+    ...when(at.isUp && m.version >= infoOf(at, at.osd).upFrom, `osdmap.map.osds.${at.osd}.info.upThru`),
+    ...when(
       m.superblock.osdFsid === at.osdmap.map.osds[at.osd]?.uuid &&
         (!at.isKnown || (!at.isUp && m.version >= infoOf(at, at.osd).upFrom)),
       ...[`osdmap.map.osds.${at.osd}`, 'osdmap.map.lastInChange', ...PLACEMENT],
     ),
+  ],
   MOSDAlive: (m, at) =>
     when(at.isUp && infoOf(at, at.osd).upThru < m.want, `osdmap.map.osds.${at.osd}.info.upThru`),
   MOSDBeacon: (m, { isUp, osd, osdmap }) =>
@@ -85,8 +87,12 @@ const EXCEPTIONS: { readonly [T in SentTag]: (m: Extract<Message, { _tag: T }>, 
       `osdmap.map.osds.${osd}.xinfo.lastPurgedSnapsScrub`,
     ),
   // A new process reports this before it boots.
-  MOSDFull: (_m, { isUp, isKnown, osd, osdmap }) =>
-    when(isUp || (!isKnown && !osdIsUp(osdmap.map, osd)), `osdmap.map.osds.${osd}.state`, ...POOL_FLAGS),
+  MOSDFull: (m, at) =>
+    when(
+      at.isKnown || m.version >= infoOf(at, at.osd).upFrom,
+      `osdmap.map.osds.${at.osd}.state`,
+      ...POOL_FLAGS,
+    ),
   MOSDFailure: (m, at) =>
     when(
       at.isUp &&
@@ -114,7 +120,6 @@ const EXCEPTIONS: { readonly [T in SentTag]: (m: Extract<Message, { _tag: T }>, 
       `osdmap.map.pools.${pg.pool}.flags`,
       `osdmap.map.pools.${pg.pool}.lastChange`,
     ),
-  // As in Ceph, the message also counts for a later merge of the same PG.
   MOSDPGReadyToMerge: ({ pg }, { osdmap }) => {
     const pool = osdmap.map.pools.get(pg.pool)
     return when(

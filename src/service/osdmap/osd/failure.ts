@@ -1,9 +1,12 @@
 /**
  * Decides whether failure reports suffice to mark an OSD down: OSDs in at least mon_osd_min_down_reporters subtrees of type
  * mon_osd_reporter_subtree_level must report that it has been unresponsive for the grace period.
+ *
+ * Differs (timing): A further failure report never postpones the marking of an OSD as down: the grace period counts from the oldest reports
+ * that suffice, and is extended by the least laggy reporters. Ceph counts from the newest report, so late reporters keep a dead OSD up.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::check_failure, get_grace_time.
  */
-import { withEntry } from '#base/ordered.ts'
+import { byNumber, withEntry } from '#base/ordered.ts'
 import { ancestorName, printLocation } from '#ceph/map/crush/location.ts'
 import { OSD_STATE } from '#ceph/map/osd-map/constant.ts'
 import type { OsdXinfo } from '#ceph/map/osd-map/osd-info.ts'
@@ -20,24 +23,42 @@ interface FailureCheck {
   readonly effects: readonly ServiceEffect[]
 }
 
+type Report = readonly [reporter: number, sinceMs: number]
+
+const reportersNeeded = ({ options }: Context): number =>
+  Math.max(1, options.int('mon_osd_min_down_reporters'))
+
+/** The oldest report of each subtree, oldest first. */
+const reportsBySubtree = ({ committed, options }: Context, reports: Iterable<Report>): readonly Report[] => {
+  const { crush } = committed.osdmap.map
+  const level = options.string('mon_osd_reporter_subtree_level')
+  const oldest = new Map<string, Report>()
+  for (const report of [...reports].sort((a, b) => a[1] - b[1]))
+    oldest.getOrInsert(ancestorName(crush, report[0], level) ?? `osd.${report[0]}`, report)
+  return [...oldest.values()]
+}
+
+/** The reports from which the grace period counts, or will count when more have arrived. */
+export const decisiveReports = (context: Context, reports: Iterable<Report>): readonly Report[] =>
+  reportsBySubtree(context, reports).slice(0, reportersNeeded(context))
+
 /** Marks the OSD down if the reports suffice. If only the rest of the grace period is missing, requests a tick for its end. */
 export const checkFailure = (context: Context, pending: OsdmapPending, target: number): FailureCheck => {
   const { map } = context.committed.osdmap
   const { newState } = pending.inc
   const reports = [...(pending.leaderState.failures.get(target) ?? [])].filter(([osd]) => osdExists(map, osd))
   const level = context.options.string('mon_osd_reporter_subtree_level')
-  const subtrees = new Set(reports.map(([osd]) => ancestorName(map.crush, osd, level) ?? `osd.${osd}`))
-  if (reports.length === 0 || subtrees.size < context.options.int('mon_osd_min_down_reporters'))
-    return { effects: [] }
-  // The duration is measured from the latest failure time that any reporter gave.
-  const failedForSec = (context.steadyMs - Math.max(...reports.map(([, sinceMs]) => sinceMs))) / 1000
+  const subtrees = reportsBySubtree(context, reports)
+  const [, sinceMs] = subtrees[reportersNeeded(context) - 1] ?? []
+  if (sinceMs === undefined) return { effects: [] }
+  const failedForSec = (context.steadyMs - sinceMs) / 1000
   const reporters = reports.map(([osd]) => osdOf(map, osd).xinfo)
   const graceSec = graceOf(context, osdOf(map, target).xinfo, reporters, failedForSec)
   if (failedForSec < graceSec)
     return { effects: tickAtEarliest(context, [context.steadyMs + 1000 * (graceSec - failedForSec)]) }
   const text =
     `osd.${target} failed (${printLocation(map.crush, target)}) ` +
-    `(${subtrees.size} reporters from different ${level} after ${failedForSec.toFixed(6)} >= grace ${graceSec.toFixed(6)})`
+    `(${subtrees.length} reporters from different ${level} after ${failedForSec.toFixed(6)} >= grace ${graceSec.toFixed(6)})`
   return {
     markedDown: withInc(pending, { newState: withEntry(newState, target, OSD_STATE.UP) }),
     effects: [clusterLog('info', text)],
@@ -59,9 +80,9 @@ const graceOf = (
   const lagAllowance = ({ laggyIntervalSec, laggyProbability }: OsdXinfo, ageSec: number): number =>
     Math.exp(ageSec * decayPerSecond) * laggyIntervalSec * laggyProbability
   const ageOf = ({ downStamp }: OsdXinfo): number => Math.max(0, context.now / 1000 - downStamp.sec)
-  const reporterAllowance = reporters.reduce(
-    (sum, reporter) => sum + lagAllowance(reporter, ageOf(reporter)),
-    0,
-  )
-  return grace + lagAllowance(xinfo, failedForSec) + reporterAllowance / Math.max(1, reporters.length)
+  const allowances = reporters
+    .map((reporter) => lagAllowance(reporter, ageOf(reporter)))
+    .sort(byNumber)
+    .slice(0, reportersNeeded(context))
+  return grace + lagAllowance(xinfo, failedForSec) + allowances.reduce((a, b) => a + b) / allowances.length
 }

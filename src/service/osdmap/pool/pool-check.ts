@@ -3,7 +3,8 @@ import type { OptionsView } from '#ceph/config/view.ts'
 import { ERRNO, printErrno } from '#ceph/errno.ts'
 import { poolTypeOfRule } from '#ceph/map/crush/crush-map.ts'
 import { devicesOfRule } from '#ceph/map/crush/location.ts'
-import { countInOsds } from '#ceph/map/osd-map/osd-map.ts'
+import { POOL_FLAG } from '#ceph/map/osd-map/constant.ts'
+import { countInOsds, type OsdMap } from '#ceph/map/osd-map/osd-map.ts'
 import type { Pool } from '#ceph/map/osd-map/pool.ts'
 import { SINCE } from '#ceph/map/release-rule.ts'
 import { failed } from '#service/command/reply.ts'
@@ -106,6 +107,24 @@ export const checkRuleFits = (
   if (size < rule.minSize) return failed(ERRNO.EINVAL, 'pool size is smaller than the crush rule min size')
   if (size > rule.maxSize) return failed(ERRNO.EINVAL, 'pool size is bigger than the crush rule max size')
   return undefined
+}
+
+/** Differs (refuses): Stretch mode is neither enabled nor disabled while that would resize a pool with `nosizechange`. */
+export const checkResizable = (
+  { pools, poolNames }: OsdMap,
+  { size, minSize }: Pick<Pool, 'size' | 'minSize'>,
+): CommandReply | undefined => {
+  const [id] =
+    [...pools].find(
+      ([, pool]) =>
+        (pool.flags & POOL_FLAG.NOSIZECHANGE) !== 0n && (pool.size !== size || pool.minSize !== minSize),
+    ) ?? []
+  return id === undefined
+    ? undefined
+    : failed(
+        ERRNO.EPERM,
+        `pool size change is disabled; you must unset nosizechange flag for the pool '${poolNames.get(id)}' first`,
+      )
 }
 
 /**

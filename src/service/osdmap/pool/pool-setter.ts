@@ -22,6 +22,7 @@ import { checkPgNum, checkRuleFits, defaultMinSize } from './pool-check.ts'
 import { withShardFields } from './pool-shard-fields.ts'
 import {
   refuseInvalid,
+  type PoolChange,
   type PoolSetter,
   type PoolVariableInput,
   refuse,
@@ -33,7 +34,9 @@ const SIZE_MAX = 10
 
 const hasFlag = (pool: Pool, flag: bigint): boolean => (pool.flags & flag) !== 0n
 
-const setSize: PoolSetter = (pool, input) => {
+type SizeInput = Pick<PoolVariableInput, 'context' | 'poolId' | 'sure' | 'text' | 'integer'>
+
+export const setSize = (pool: Pool, input: SizeInput): PoolChange => {
   if (hasFlag(pool, POOL_FLAG.NOSIZECHANGE))
     return refuse(
       ERRNO.EPERM,
@@ -63,7 +66,7 @@ const setSize: PoolSetter = (pool, input) => {
   })
 }
 
-const setMinSize: PoolSetter = (pool, input) => {
+export const setMinSize = (pool: Pool, input: SizeInput): PoolChange => {
   if (hasFlag(pool, POOL_FLAG.NOSIZECHANGE))
     return refuse(
       ERRNO.EPERM,

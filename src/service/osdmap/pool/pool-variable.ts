@@ -77,7 +77,7 @@ export const refuseInvalid = (text: string): E.Either<CommandReply, never> => re
 
 /** Calls `run` with the integer; `kind` is the type name in Ceph's parse error. */
 export const withInteger = (
-  { text, integer }: PoolVariableInput,
+  { text, integer }: Pick<PoolVariableInput, 'text' | 'integer'>,
   run: (n: number) => PoolChange,
   kind = 'integer',
 ): PoolChange =>

@@ -8,7 +8,7 @@ import { failed } from '#service/command/reply.ts'
 import type { CommandReply, Context } from '#service/contract.ts'
 import { ruleIdOfName } from '../crush/crush-rule-start.ts'
 import { nextPool, withInc, withPool } from '../pending.ts'
-import { defaultMinSize, defaultReplicatedRule } from '../pool/pool-check.ts'
+import { checkResizable, defaultMinSize, defaultReplicatedRule } from '../pool/pool-check.ts'
 import type { OsdmapPending } from '../state.ts'
 
 /**
@@ -52,6 +52,8 @@ export const withStretchModeDisabled = (
     peeringCrushBucketBarrier: 0,
     peeringCrushMandatoryMember: CRUSH_ITEM_NONE,
   }
+  const fixedSize = checkResizable(context.committed.osdmap.map, poolSettings)
+  if (fixedSize !== undefined) return E.left(fixedSize)
   return E.right(
     [...pools.keys()].reduce(
       (next, id) => withPool(next, id, { ...nextPool(context, next, id), ...poolSettings }),

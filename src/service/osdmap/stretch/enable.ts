@@ -14,7 +14,7 @@ import { failed } from '#service/command/reply.ts'
 import type { CommandReply, Context } from '#service/contract.ts'
 import { ruleIdOfName } from '../crush/crush-rule-start.ts'
 import { nextPool, withInc, withPool } from '../pending.ts'
-import { defaultMinSize } from '../pool/pool-check.ts'
+import { checkResizable, defaultMinSize } from '../pool/pool-check.ts'
 import type { OsdmapPending } from '../state.ts'
 import { bucketsBelow } from './peering-bucket.ts'
 
@@ -96,6 +96,8 @@ export const withStretchModeEnabled = (
     size: options.int('mon_stretch_pool_size'),
     minSize: options.int('mon_stretch_pool_min_size'),
   }
+  const fixedSize = checkResizable(context.committed.osdmap.map, poolSettings)
+  if (fixedSize !== undefined) return E.left(fixedSize)
   const newStretchMode = { enabled: true, bucketCount: SITE_COUNT, degraded: 0, recovering: 0, bucket: type }
   return E.right(
     [...pools.keys()].reduce(

@@ -36,6 +36,7 @@ const COMPARISONS: Readonly<Record<string, readonly [SpecText, constants?: Recor
   MCMonRecover: [recoverSpecText],
   MCMonNvmeof: [nvmeofSpecText],
   MCMonBeacon: [beaconSpecText],
+  MCMonOsd: [specStateText],
 }
 
 const ONE: TlaValue = { _tag: 'Int', value: 1 }

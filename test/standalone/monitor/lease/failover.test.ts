@@ -179,7 +179,7 @@ describe('with strict leases', () => {
     const tested: string[] = []
     waiters.first(({ _tag }) => tested.push(_tag) < 0)
     assert.ok(waiters.size > QUEUED_REQUESTS_MAX, `${waiters.size} wait`)
-    assert.deepEqual([phase, after.epoch, tested], ['peon', epoch, ['Readable']])
+    assert.deepEqual([phase, after.epoch, tested], ['peon', epoch, ['Readable', 'Behind']])
   })
 
   it('requests that waited at a follower get their replies within half a second after a quorum forms', () => {

@@ -1,5 +1,6 @@
 /** pg_num goes down by one placement group at a time, when the PG is ready; impossible merges change nothing. */
 import assert from 'node:assert/strict'
+import type { OsdMap } from '#ceph/map/osd-map/osd-map.ts'
 import type { Pool } from '#ceph/map/osd-map/pool.ts'
 import type { MOSDPGReadyToMerge } from '#ceph/message/osd-pg-ready-to-merge.ts'
 import type { Harness } from '#tools/harness/service/context.ts'
@@ -14,9 +15,13 @@ const poolOf = ({ state }: Harness<'osdmap'>): Pool => {
   return pool
 }
 
-const readyOf = (seed: number, changes: Partial<MOSDPGReadyToMerge> = {}): MOSDPGReadyToMerge => ({
+const readyOf = (
+  { epoch }: OsdMap,
+  seed: number,
+  changes: Partial<MOSDPGReadyToMerge> = {},
+): MOSDPGReadyToMerge => ({
   _tag: 'MOSDPGReadyToMerge',
-  version: 1n,
+  version: BigInt(epoch),
   pg: { pool: POOL, seed },
   sourceVersion: { version: 7n, epoch: 3 },
   targetVersion: { version: 8n, epoch: 4 },
@@ -50,7 +55,7 @@ describe('the merge of PGs', () => {
 
   it('takes place when the PG is ready, and records the last versions of both PGs', () => {
     const harness = withMergePending()
-    assert.deepEqual(tags(harness.message(readyOf(3), sessionOf(0))), ['SendOsdmaps'])
+    assert.deepEqual(tags(harness.message(readyOf(harness.state.map, 3), sessionOf(0))), ['SendOsdmaps'])
     const { epoch } = harness.state.map
     const { pgNum, pgNumPending, lastChange, lastPgMergeMeta } = poolOf(harness)
     assert.deepEqual([pgNum, pgNumPending, lastChange], [3, 3, epoch])
@@ -79,7 +84,7 @@ describe('the merge of PGs', () => {
       for (const name of ['pgp_num_actual', 'pg_num_actual'])
         quorum.ask(0, { prefix: 'osd pool set', pool: 'p', var: name, val: '1' })
       const sentMs = quorum.now
-      osd.send(readyOf(1))
+      osd.send(readyOf(quorum.mon(0).state.services.osdmap.map, 1))
       quorum.ask(0, { prefix: 'osd set', key: 'noout' })
       quorum.wait(sentMs + 950 - quorum.now)
       assert.equal(pgNum(), 2)
@@ -89,16 +94,28 @@ describe('the merge of PGs', () => {
 
   it('is cancelled when the PG cannot become ready', () => {
     const harness = withMergePending()
-    harness.message(readyOf(3, { ready: false }), sessionOf(0))
+    harness.message(readyOf(harness.state.map, 3, { ready: false }), sessionOf(0))
     const { pgNum, pgNumPending } = poolOf(harness)
     assert.deepEqual([pgNum, pgNumPending], [4, 4])
   })
 
+  for (const isCancelled of [false, true])
+    it(`${isCancelled ? 'ignores' : 'takes'} a report from before a second announcement, if it was ${isCancelled ? '' : 'not '}cancelled in between`, () => {
+      const harness = withMergePending()
+      const report = readyOf(harness.state.map, 3)
+      if (isCancelled) harness.message({ ...report, ready: false }, sessionOf(0))
+      for (let i = 0; i < 2; i++)
+        harness.command({ prefix: 'osd pool set', pool: 'p', var: 'pg_num_actual', val: '3' })
+      harness.message(report, sessionOf(0))
+      const { pgNum, pgNumPending } = poolOf(harness)
+      assert.deepEqual([pgNum, pgNumPending], [isCancelled ? 4 : 3, 3])
+    })
+
   it('takes place only once when the OSD repeats its message', () => {
     const harness = withMergePending()
-    harness.message(readyOf(3), sessionOf(0))
+    harness.message(readyOf(harness.state.map, 3), sessionOf(0))
     const { epoch } = harness.state.map
-    assert.deepEqual(tags(harness.message(readyOf(3), sessionOf(0))), ['NoReply'])
+    assert.deepEqual(tags(harness.message(readyOf(harness.state.map, 3), sessionOf(0))), ['NoReply'])
     assert.equal(harness.state.map.epoch, epoch)
   })
 
@@ -111,7 +128,10 @@ describe('the merge of PGs', () => {
     it(`is refused for a message ${what}`, () => {
       const harness = withMergePending()
       const { map } = harness.state
-      assert.deepEqual(tags(harness.message(readyOf(3, changes), sessionOf(0))), ['Refused', 'NoReply'])
+      assert.deepEqual(tags(harness.message(readyOf(harness.state.map, 3, changes), sessionOf(0))), [
+        'Refused',
+        'NoReply',
+      ])
       assert.equal(harness.state.map, map)
     })
 })

@@ -100,6 +100,19 @@ const CASES: Readonly<Record<string, readonly Exchange[]>> = {
     [{ prefix: 'osd pool stretch unset', ...RULE }, 0],
     [SHOW, ENOENT],
   ],
+  'stretch a pool only to sizes that `osd pool set` allows': [
+    [{ ...STRETCH, size: 1, min_size: 1 }, EPERM, /size as 1/],
+    [
+      { ...STRETCH, pool: 'e', crush_rule: 'erasure-code', size: 4, min_size: 1 },
+      EINVAL,
+      /min_size must be between 2/,
+    ],
+    [{ ...STRETCH, pool: 'e', crush_rule: 'erasure-code', size: 5 }, ERRNO.ENOTSUP],
+    [set('p', 'nosizechange', '1'), 0],
+    [STRETCH, EPERM, /nosizechange/],
+    [{ ...STRETCH, size: 3 }, 0],
+    [{ prefix: 'osd pool stretch unset', ...RULE }, EPERM, /nosizechange/],
+  ],
   'show no quota without statistics': [[{ prefix: 'osd pool get-quota', pool: 'p' }, ENOENT, /no stats/]],
   'override a profile only with consent': [
     [PROFILE, EPERM],

@@ -30,6 +30,9 @@ const DOWN = {
 const DEAD = { _tag: 'MOSDMarkMeDead', version: 0n, fsid: FSID, targetOsd: 0, epoch: 3 } as const
 const NEW_PROCESS = { ...sessionOf(0), addrs: [addrOf(0, 5)] }
 
+const fullAt = (mapEpoch: number) =>
+  ({ _tag: 'MOSDFull', version: BigInt(mapEpoch), mapEpoch, state: OSD_STATE.FULL }) as const
+
 const tags = (effects: readonly { readonly _tag: string }[]): readonly string[] =>
   effects.map(({ _tag }) => _tag)
 
@@ -53,15 +56,23 @@ describe('an OSD that restarts', () => {
     assert.deepEqual(areLost, [false, false, true, true])
   })
 
-  it('can correct its fullness before it boots, which its old process cannot', () => {
+  for (const isDown of [false, true])
+    for (const [who, session] of [
+      ['its old process', sessionOf(0)],
+      ['its new process', NEW_PROCESS],
+    ] as const)
+      it(`can report its fullness from ${who} while the map has it as ${isDown ? 'down' : 'up'}`, () => {
+        const cluster = smallCluster(1)
+        if (isDown) must(cluster, 'osd down', { ids: ['0'] })
+        cluster.message(fullAt(cluster.state.map.epoch), session)
+        assert.equal(osdOf(cluster.state.map, 0).state & OSD_STATE.FULL, OSD_STATE.FULL)
+      })
+
+  it('gets newer maps for a report of fullness from before the last boot, which may be that of an earlier process', () => {
     const cluster = smallCluster(1)
-    const isFullAfter = (state: number, session = sessionOf(0)): boolean => {
-      cluster.message({ _tag: 'MOSDFull', version: 1n, mapEpoch: 1, state }, session)
-      return (osdOf(cluster.state.map, 0).state & OSD_STATE.FULL) !== 0
-    }
-    assert.deepEqual([isFullAfter(OSD_STATE.FULL), isFullAfter(0, NEW_PROCESS)], [true, true])
-    must(cluster, 'osd down', { ids: ['0'] })
-    assert.deepEqual([isFullAfter(0), isFullAfter(0, NEW_PROCESS)], [true, false])
+    const { map } = cluster.state
+    assert.deepEqual(tags(cluster.message(fullAt(1), NEW_PROCESS)), ['SendOsdmaps'])
+    assert.equal(cluster.state.map, map)
   })
 })
 

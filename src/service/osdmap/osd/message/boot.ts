@@ -38,6 +38,7 @@ import { clusterLog, ignoreRequest, rejectAsInvalid } from '#service/proposal/ef
 import { canMarkIn, canMarkUp } from '../may-mark.ts'
 import { releaseOfMetadata } from '../metadata.ts'
 import { OLDER_RELEASES_MAX, SERVER_FEATURES } from '../release.ts'
+import { withUpThru } from '../up-thru.ts'
 
 const REQUIRED_FEATURES: readonly FeatureName[] = [
   'SERVER_LUMINOUS',
@@ -151,7 +152,8 @@ const query = (context: Context, request: Request, m: MOSDBoot): QueryResult => 
   const refusal = bootRefusalOf(context, map, m, `osd.${osd} ${printAddrvec(addrs)}`)
   if (refusal !== undefined)
     return { _tag: 'Replied', effects: [clusterLog('info', refusal), { _tag: 'NoReply', request }] }
-  if (isSameBoot(map, osd, request, m)) return replyWithMaps(request, nextEpoch(m))
+  if (isSameBoot(map, osd, request, m))
+    return needsFurtherMap(map, osd, m) ? NEEDS_UPDATE : replyWithMaps(request, nextEpoch(m))
   if (!osdExists(map, osd)) return canMarkUp(map, osd) ? NEEDS_UPDATE : replyWithMaps(request, nextEpoch(m))
   const { uuid, info } = osdOf(map, osd)
   if (uuid !== UUID_ZERO && uuid !== m.superblock.osdFsid) return ignoreRequest(request)
@@ -164,6 +166,14 @@ const isSameBoot = (map: OsdMap, osd: number, request: Request, m: MOSDBoot): bo
   isKnownSender(map, osd, request) &&
   sameLegacyAddrs(unpackAddrs(osdOf(map, osd).clusterAddrs), m.clusterAddrs)
 
+// A change of `noup` makes a booting OSD start again. If its first boot was granted meanwhile, it gets that map before it boots again, and
+// only a further map makes it active (ceph src/osd/OSD.cc OSD::_committed_osd_maps).
+// Differs (safe): If an OSD boots although its map has it as up, its up_thru is raised. With Ceph it stays `booting` until the next osdmap.
+const needsFurtherMap = (map: OsdMap, osd: number, { version }: MOSDBoot): boolean => {
+  const { upFrom, upThru } = osdOf(map, osd).info
+  return version >= upFrom && version > upThru
+}
+
 const update = (context: Context, pendings: ServicePendings, request: Request, m: MOSDBoot): UpdateResult => {
   const { map } = context.committed.osdmap
   const pending = pendings.osdmap
@@ -173,7 +183,12 @@ const update = (context: Context, pendings: ServicePendings, request: Request, m
     return { _tag: 'RetryAfterCommit', pendings: { kv: withChanges(pendings.kv, [[fork.key, undefined]]) } }
   // Creating an OSD raises max_osd above its id, so an id of max_osd or higher was never created.
   if (osd >= map.osds.length) return rejectAsInvalid(request, `osd.${osd} boots, but was never created`)
-  if (isSameBoot(map, osd, request, m)) return replyWithMaps(request, nextEpoch(m))
+  if (isSameBoot(map, osd, request, m))
+    return proposeWithMaps(
+      request,
+      { osdmap: withUpThru(context, pending, osd, Number(m.version)) },
+      nextEpoch(m),
+    )
   if (osdIsUp(map, osd)) return markDownFirst(pending, osd)
   const pendingWithBoot = withBoot(context, pending, osd, request, m)
   const text = `osd.${osd} ${printAddrvec(request.session.addrs)} boot`

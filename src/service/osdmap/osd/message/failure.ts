@@ -70,7 +70,8 @@ const update = (
   const mayMarkDown = canMarkDown(context.options, map, 0, target)
   if (hasFlag(m, OSD_FAILURE.IMMEDIATE) && (mayMarkDown || isGoingDown(map, target)))
     return markDownImmediately(context, pendings, request, target, reporter)
-  const sinceMs = failedSinceMs(context, leaderState, target, context.steadyMs - m.failedForSeconds * 1000)
+  const reportedMs = (request.receivedMs ?? context.steadyMs) - m.failedForSeconds * 1000
+  const sinceMs = failedSinceMs(context, leaderState, target, reporter, reportedMs)
   const pendingWithLeaderState = withLeaderState(
     pendings.osdmap,
     withFailureReport(leaderState, target, reporter, sinceMs),

@@ -1,9 +1,12 @@
 /**
  * MOSDFull: an OSD reports a change of its nearfull, backfillfull or full state.
- * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_full, prepare_full.
+ *
+ * Differs (safe): An OSD does not boot until the map has its fullness. Ceph ignores that report from an OSD that was marked down while it
+ * runs, and from a new process while the map has the old one as up; such an OSD may never boot. This monitor takes both reports.
+ * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_full, prepare_full; src/osd/OSD.cc OSD::_preboot.
  */
 import { OSD_STATE } from '#ceph/map/osd-map/constant.ts'
-import { osdExists, osdOf, osdIsUp } from '#ceph/map/osd-map/osd-map.ts'
+import { osdExists, osdOf } from '#ceph/map/osd-map/osd-map.ts'
 import type { MOSDFull } from '#ceph/message/osd-full.ts'
 import { type MessageHandler, NEEDS_UPDATE } from '#service/message/message-handler.ts'
 import {
@@ -22,10 +25,9 @@ export const osdFull: MessageHandler<MOSDFull> = {
     const { map } = context.committed.osdmap
     const osd = osdOfRequest(request)
     if (!osdExists(map, osd)) return ignoreRequest(request)
-    // A restarted OSD does not boot until the map has its fullness, so a new process is heard while the OSD is down.
-    // Source: ceph src/osd/OSD.cc OSD::_preboot.
-    const isCurrentProcess = osdIsUp(map, osd) === isKnownSender(map, osd, request)
-    if (!isCurrentProcess) return ignoreRequest(request)
+    // The sender is an earlier process, or a new one that lacks maps. The new one reports again when it has them.
+    if (m.version < osdOf(map, osd).info.upFrom && !isKnownSender(map, osd, request))
+      return replyWithMaps(request, Number(m.version) + 1)
     return (osdOf(map, osd).state & FULL_STATE_MASK) === (m.state & FULL_STATE_MASK)
       ? replyWithMaps(request, Number(m.version))
       : NEEDS_UPDATE

@@ -2,8 +2,7 @@
  * `osd pool stretch set`: the pool's PGs need OSDs in at least peering_crush_bucket_count buckets of type peering_crush_bucket_barrier
  * before they become active, without stretch mode for the whole cluster.
  *
- * Differs (refuses): `osd pool stretch set` requires 1 ≤ min_size ≤ size ≤ 10 and bucket counts that fit 32 bits, and does not
- * change the size of an erasure-coded pool.
+ * Differs (refuses): `osd pool stretch set` requires bucket counts that fit 32 bits.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_pool_stretch_set.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -14,7 +13,7 @@ import { replied, done, failed, prepared } from '#service/command/reply.ts'
 import { nextPool, withPool } from '#service/osdmap/pending.ts'
 import { bucketsOfType } from '#service/osdmap/stretch/enable.ts'
 import { lookUpPool } from '../pool-name.ts'
-import { readStretchArgs } from '../pool-stretch.ts'
+import { refusalInStretchMode, withStretchArgs } from '../pool-stretch.ts'
 
 const COUNT_MAX = 0xffffffff
 
@@ -32,6 +31,8 @@ export const poolStretchSet = serviceCommand({
     const { map } = context.committed.osdmap
     const namedPool = lookUpPool(map, args.pool)
     if (E.isLeft(namedPool)) return namedPool
+    const modeRefusal = refusalInStretchMode(map)
+    if (modeRefusal !== undefined) return replied(request, modeRefusal)
     const { peering_crush_bucket_barrier: barrier, yes_i_really_mean_it: isConfirmed = false } = args
     const countArgs = ['peering_crush_bucket_count', 'peering_crush_bucket_target'] as const
     const nonPositiveArg = countArgs.find((name) => args[name] <= 0)
@@ -58,11 +59,10 @@ export const poolStretchSet = serviceCommand({
     if (overflowingArg !== undefined)
       return refuse(ERRNO.EINVAL, `${overflowingArg}=${args[overflowingArg]} must be <= ${COUNT_MAX}`)
     const pool = nextPool(context, pendings.osdmap, namedPool.right.id)
-    const ruleAndSizes = readStretchArgs(map.crush, pool, args)
-    if (E.isLeft(ruleAndSizes)) return ruleAndSizes
+    const resized = withStretchArgs(context, namedPool.right.id, pool, args)
+    if (E.isLeft(resized)) return resized
     const osdmap = withPool(pendings.osdmap, namedPool.right.id, {
-      ...pool,
-      ...ruleAndSizes.right,
+      ...resized.right,
       peeringCrushBucketCount: args.peering_crush_bucket_count,
       peeringCrushBucketTarget: args.peering_crush_bucket_target,
       peeringCrushBucketBarrier: type,

@@ -5,29 +5,31 @@ import { ERRNO } from '#ceph/errno.ts'
 import { isStretchPool, type Pool } from '#ceph/map/osd-map/pool.ts'
 import { type CommandUpdate, serviceCommand } from '#service/command/command.ts'
 import { replied, done, failed, prepared } from '#service/command/reply.ts'
-import type { CommandReply, Context, Request, ServicePendings } from '#service/contract.ts'
+import type { Context, Request, ServicePendings } from '#service/contract.ts'
 import { nextPool, withPool } from '#service/osdmap/pending.ts'
 import { lookUpPool } from '../pool-name.ts'
-import { readStretchArgs } from '../pool-stretch.ts'
+import { refusalInStretchMode, withStretchArgs } from '../pool-stretch.ts'
+import type { PoolChange } from '../pool-variable.ts'
 
-/** `settingsOf` returns what else changes in the pool. */
+/** `change` makes the other changes of the pool. */
 const unsetStretch = (
   context: Context,
   pendings: ServicePendings,
   request: Request,
   name: string,
-  settingsOf: (pool: Pool) => E.Either<CommandReply, Partial<Pool>>,
+  change: (pool: Pool, id: bigint) => PoolChange,
 ): CommandUpdate => {
   const namedPool = lookUpPool(context.committed.osdmap.map, name)
   if (E.isLeft(namedPool)) return namedPool
   const pool = nextPool(context, pendings.osdmap, namedPool.right.id)
   if (!isStretchPool(pool))
     return replied(request, failed(ERRNO.ENOENT, `pool ${name} is not a stretch pool`))
-  const settings = settingsOf(pool)
-  if (E.isLeft(settings)) return settings
+  const modeRefusal = refusalInStretchMode(context.committed.osdmap.map)
+  if (modeRefusal !== undefined) return replied(request, modeRefusal)
+  const changed = change(pool, namedPool.right.id)
+  if (E.isLeft(changed)) return changed
   const osdmap = withPool(pendings.osdmap, namedPool.right.id, {
-    ...pool,
-    ...settings.right,
+    ...changed.right,
     peeringCrushBucketCount: 0,
     peeringCrushBucketTarget: 0,
     peeringCrushBucketBarrier: 0,
@@ -50,8 +52,8 @@ export const poolStretchUnset = serviceCommand({
   signature:
     'osd pool stretch unset name=pool,type=CephPoolname name=crush_rule,type=CephString name=size,type=CephInt,range=0 name=min_size,type=CephInt,range=0',
   update: (context, pendings, request, { args }) =>
-    unsetStretch(context, pendings, request, args.pool, (pool) =>
-      readStretchArgs(context.committed.osdmap.map.crush, pool, args),
+    unsetStretch(context, pendings, request, args.pool, (pool, id) =>
+      withStretchArgs(context, id, pool, args),
     ),
 })
 
@@ -61,5 +63,5 @@ export const poolStretchUnsetSquid = serviceCommand({
   until: RELEASE.squid,
   signature: 'osd pool stretch unset name=pool,type=CephPoolname',
   update: (context, pendings, request, { args }) =>
-    unsetStretch(context, pendings, request, args.pool, () => E.right({})),
+    unsetStretch(context, pendings, request, args.pool, E.right),
 })

@@ -2,12 +2,14 @@
  * Runs the monitors of a quorum as child processes in the foreground. They can be killed at any time, and are watched
  * until they exit.
  */
+import assert from 'node:assert/strict'
 import { spawn, type ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
-import { closeSync, openSync } from 'node:fs'
+import { closeSync, openSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { leaderOfAll, monStatus, type MonStatus } from '#tools/harness/real/mon-status.ts'
-import type { Implementation, QuorumCluster } from '#tools/harness/real/quorum-cluster.ts'
+import type { MonitorProgram, QuorumCluster } from '#tools/harness/real/quorum-cluster.ts'
 
 export class MonProcesses {
   private readonly cluster: QuorumCluster
@@ -22,7 +24,7 @@ export class MonProcesses {
   }
 
   /** Starts a monitor with the implementation that made it, or with `as` if given, and adds `options`. */
-  start(name: string, as?: Implementation, options: readonly string[] = []): void {
+  start(name: string, as?: MonitorProgram, options: readonly string[] = []): void {
     const [program, args] = this.cluster.program(name, as)
     const log = openSync(join(this.cluster.directory, `mon.${name}.stderr`), 'a')
     const child = spawn(program, [...args, ...options, '-f'], { stdio: ['ignore', log, log] })
@@ -32,6 +34,22 @@ export class MonProcesses {
       if (!this.killed.has(child)) this.deaths.push(`mon.${name} ended with ${String(code ?? signal)}`)
       if (this.children.get(name) === child) this.children.delete(name)
     })
+  }
+
+  /** Runs `work` while a monitor is stopped by SIGSTOP, so that its files are as after a crash. */
+  async whilePaused(name: string, work: () => void): Promise<void> {
+    const child = this.children.get(name)
+    assert.ok(child?.pid !== undefined, `mon.${name} does not run: ${this.deaths.join()}`)
+    const tasks = `/proc/${child.pid}/task`
+    const isStopped = (task: string): boolean =>
+      /\) [TZ] /.test(readFileSync(join(tasks, task, 'stat'), 'utf8'))
+    child.kill('SIGSTOP')
+    try {
+      while (!readdirSync(tasks).every(isStopped)) await sleep(1)
+      work()
+    } finally {
+      child.kill('SIGCONT')
+    }
   }
 
   isRunning(name: string): boolean {

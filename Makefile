@@ -21,7 +21,7 @@ KEY_TYPE ?=
 CEPH_QA ?=
 ONLY ?=
 # For `make spec`: a model's name, or all models up to a tier: check, everyday (default) or nightly.
-# `make ci TIER=nightly` adds the long variants of tests.
+# `make ci TIER=nightly` has no deadline; otherwise it is CI_MINUTES, or 55 minutes.
 MODEL ?=
 TIER ?=
 # For `make nightly`: SHORT=1 runs each stage on a small input, to show in minutes that all of them still work.
@@ -67,8 +67,11 @@ check: build ## model checking: the specifications, the code and a real trace; n
 	@bin/monclave fetch
 	@node $$(tools/ci/v8-options) conformance/check/main.ts $(ONLY)
 
-ci: ## run the tests and checks of CI, for up to an hour: make ci [TIER=nightly]; as root, INSTALL=1 installs the programs that they need
+ci: ## run the tests and checks of CI, for up to an hour: make ci [CI_MINUTES=20] [TIER=nightly]; as root, INSTALL=1 installs the programs that they need
 	@.ci/run
+
+untested: install ### list the steps of `make ci` that have not passed on this source, on this machine
+	@node tools/ci/plan/main.ts --untested
 
 check-cluster: build ### run the tests with Ceph's own daemons, for every available release; prints a table
 	@tools/ci/check-cluster

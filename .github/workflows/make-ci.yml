@@ -30,6 +30,9 @@ jobs:
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git libatomic1 make clang-22 libc6-dev
       - uses: actions/checkout@v7
+        with:
+          # The history selects the tests that run first.
+          fetch-depth: 0
       - uses: actions/setup-node@v7
         with:
           node-version: 26
@@ -41,6 +44,14 @@ jobs:
         with:
           repository: ceph/ceph-object-corpus
           path: .cache/ceph-object-corpus
+      # TLC's graphs, and which tests have passed. A cache cannot be changed, so each run saves a new one, and begins with the newest.
+      - uses: actions/cache@v6
+        with:
+          path: |
+            /var/cache/monclave/graph-*
+            /var/cache/monclave/ci-passed.json
+          key: ci-${{ github.run_id }}
+          restore-keys: ci-
       # The checkout belongs to another user: github.com/actions/checkout/issues/1048.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: CEPH_OBJECT_CORPUS="$PWD/.cache/ceph-object-corpus" .ci/run

@@ -89,7 +89,7 @@ jobs:
       - run: for suite in trixie forky; do tools/ci/ceph-root .cache/ceph-root/$suite $suite; done
       - run: npx mocha --exit --fail-zero --forbid-pending test/privileged/cluster/whole-upgrade.test.ts
 
-  # The job of ci.yml, with the long variants of tests.
+  # The job of ci.yml, without its deadline.
   ci:
     uses: ./.github/workflows/make-ci.yml
     with:

@@ -15,9 +15,8 @@ export const CHECKS: readonly Check[] = [
   SWEEP_CHECK,
 ]
 
-/** The checks whose names begin with `only`. `make ci` sets `withoutTests`, because it runs those checks as tests. */
-export const selectChecks = (only: string, withoutTests: boolean): readonly Check[] =>
-  CHECKS.filter(({ name, isAlsoTest }) => name.startsWith(only) && !(withoutTests && isAlsoTest === true))
+export const selectChecks = (only: string): readonly Check[] =>
+  CHECKS.filter(({ name }) => name.startsWith(only))
 
 /**
  * Groups checks into jobs, in starting order. One process runs the checks of a job in sequence. The longest jobs come first, so

@@ -21,8 +21,6 @@ export interface Check {
   readonly name: string
   readonly group: Group
   readonly title: string
-  /** A test that `make ci` runs at low priority does the same, so `make ci` leaves this check out. */
-  readonly isAlsoTest?: true
   /** Runs the check. Errors: rejects when the check cannot run, which counts as a failure. */
   readonly run: () => Promise<CheckResult>
 }

@@ -83,18 +83,14 @@ const { LONG, ...SMALL_ELECTIONS } = ELECTION_MODELS
 const { one, single, overtaken, interrupted } = PAXOS_MODELS
 
 export const GRAPH_CHECKS: readonly Check[] = [
-  { ...electionCheck('long', 'three elections, one fault', LONG), isAlsoTest: true },
+  electionCheck('long', 'three elections, one fault', LONG),
   electionCheck('strategies', 'each election strategy', ...Object.values(SMALL_ELECTIONS)),
   paxosCheck('leaders', 'two changes of leader', paxosModel('rivals', 3, { maxProposals: 2 }), interrupted),
-  {
-    ...paxosCheck('faults', 'leases, timeouts, a lost message, a crash', one, single, overtaken),
-    isAlsoTest: true,
-  },
+  paxosCheck('faults', 'leases, timeouts, a lost message, a crash', one, single, overtaken),
   {
     name: 'graph/lease',
     group,
     title: 'src/monitor: leases with drift, and with three of five monitors',
-    isAlsoTest: true,
     run: () =>
       compare(
         'MonLease',
@@ -110,7 +106,6 @@ export const GRAPH_CHECKS: readonly Check[] = [
     name: 'graph/read',
     group,
     title: 'src/monitor: reads without a lease',
-    isAlsoTest: true,
     run: () =>
       compare(
         'MonRead',
@@ -123,7 +118,6 @@ export const GRAPH_CHECKS: readonly Check[] = [
     name: 'graph/membership',
     group,
     title: 'src/monitor: a removal, a sync or a lost store',
-    isAlsoTest: true,
     run: () =>
       compare('MonMembership', [SMALL_MODELS.removal], membershipGraph, (model) =>
         membershipCode(membershipBounds(model)),
@@ -151,7 +145,6 @@ export const GRAPH_CHECKS: readonly Check[] = [
     name: 'graph/nvmeof',
     group,
     title: 'src/service: NVMe-oF gateways, with two faults',
-    isAlsoTest: true,
     run: () => compare('MonNvmeof', [NVMEOF_MODELS.PAIR], nvmeofGraph, nvmeofCode),
   },
   {
@@ -170,7 +163,6 @@ export const GRAPH_CHECKS: readonly Check[] = [
     name: 'graph/pre-vote',
     group,
     title: 'src/consensus/pre-vote: broken links and hung disks',
-    isAlsoTest: true,
     run: () => compare('MonPreVote', Object.values(PRE_VOTE_MODELS), preVoteGraph, preVoteCode),
   },
 ]
@@ -180,6 +172,5 @@ export const CHART_CHECK: Check = {
   name: 'statecharts',
   group,
   title: 'The xstate statecharts are generated from these',
-  isAlsoTest: true,
   run: checkCharts,
 }

@@ -82,7 +82,7 @@ const writeResults = async (rows: readonly Row[]): Promise<void> => {
 }
 
 const main = async (only = ''): Promise<number> => {
-  const checks = selectChecks(only, process.env['CHECK_TESTS'] === 'no')
+  const checks = selectChecks(only)
   if (checks.length === 0) {
     print(
       [

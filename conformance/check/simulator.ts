@@ -29,7 +29,6 @@ export const SIMULATOR_CHECK: Check = {
   name: 'simulator',
   group,
   title: 'Power failures, lost stores, clones, lasting faults',
-  isAlsoTest: true,
   run: simulate,
 }
 

@@ -1,12 +1,13 @@
 /**
  * Computes the state graph of a TLA+ module with TLC, and caches it on disk.
  */
-import { existsSync } from 'node:fs'
-import { mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises'
+import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import * as E from 'fp-ts/lib/Either.js'
+import { cachedPath, cacheDirectories } from '#io/download/cache-directory.ts'
+import { saveInCache } from '#io/download/download.ts'
 import { writeCounterexamplePage } from '../tlc/counterexample-page.ts'
 import type { StateGraph } from '../tlc/dot.ts'
 import { SPEC } from '../tlc/manifest.ts'
@@ -17,8 +18,8 @@ import { textGraph, type TextGraph } from './graph.ts'
 import { readComparedGraph } from './merge.ts'
 import type { SpecText } from './spec-text.ts'
 
-/** The cache directory. Each file is named after the hash of its graph's inputs. */
-const CACHE_DIRECTORY = join(import.meta.dirname, '../../.cache/graph')
+/** Each file is named after the hash of its graph's inputs. */
+const CACHE_DIRECTORIES = cacheDirectories('graph')
 
 interface GraphRequest {
   /** The name of the module and of its .cfg file, such as `MCMonPaxos`. */
@@ -41,23 +42,17 @@ const fingerprintOf = ({ module, constants, textFiles }: GraphRequest, directory
     ),
   )
 
-const readCachedGraph = async (file: string): Promise<StateGraph<string> | undefined> =>
-  // The cast is safe: only `writeCachedGraph` writes these files.
-  existsSync(file)
-    ? (JSON.parse(gunzipSync(await readFile(file)).toString()) as StateGraph<string>)
-    : undefined
-
-const writeCachedGraph = async (file: string, graph: StateGraph<string>): Promise<void> => {
-  await mkdir(CACHE_DIRECTORY, { recursive: true })
-  // Another process may write the same file, so it is written under a temporary name and renamed.
-  const temporaryFile = `${file}.${process.pid}`
-  await writeFile(temporaryFile, gzipSync(JSON.stringify(graph)))
-  await rename(temporaryFile, file)
+const readCachedGraph = async (name: string): Promise<StateGraph<string> | undefined> => {
+  const file = cachedPath(CACHE_DIRECTORIES, name)
+  // The cast is safe: only `specGraph` writes these files.
+  return file === undefined
+    ? undefined
+    : (JSON.parse(gunzipSync(await readFile(file)).toString()) as StateGraph<string>)
 }
 
 /**
  * Runs the model checker and returns its graph. `directory` is the directory of the modules. Graphs are cached in
- * .cache/graph, because several tests and `make conformance` need the same graphs, which can take minutes to compute.
+ * the machine's cache, because several tests and `make conformance` need the same graphs, which can take minutes to compute.
  *
  * Errors: a message when the model checker cannot be run or finds an error, or when the texts leave out a part of the states.
  */
@@ -65,8 +60,8 @@ export const specGraph = async (
   request: GraphRequest,
   directory = SPEC,
 ): Promise<E.Either<string, TextGraph>> => {
-  const file = join(CACHE_DIRECTORY, `${await fingerprintOf(request, directory)}.json.gz`)
-  const cached = await readCachedGraph(file)
+  const name = `graph-${await fingerprintOf(request, directory)}.json.gz`
+  const cached = await readCachedGraph(name)
   if (cached !== undefined) return E.right(textGraph(cached))
   const dumpDirectory = await mkdtemp(join(tmpdir(), 'monclave-graph-'))
   try {
@@ -95,8 +90,8 @@ export const specGraph = async (
       )
     const graph = await readComparedGraph(dump, request.textOf)
     if (E.isLeft(graph)) return E.left(`${request.module}: ${graph.left}`)
-    await writeCachedGraph(file, graph.right)
-    return E.right(textGraph(graph.right))
+    const saved = await saveInCache(CACHE_DIRECTORIES, name, gzipSync(JSON.stringify(graph.right)))
+    return E.isLeft(saved) ? saved : E.right(textGraph(graph.right))
   } finally {
     await rm(dumpDirectory, { recursive: true, force: true })
   }

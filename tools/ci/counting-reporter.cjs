@@ -40,9 +40,11 @@ module.exports = class CountingReporter extends reporters.Spec {
       counts.skipped++
       counts.skips.push(titleOf(test))
     })
-    // In parallel mode, mocha emits this event again after each file that has failed to load.
-    runner.on('end', () => {
-      writeFileSync(results, JSON.stringify({ ...sumOf(Object.values(files)), files }))
-    })
+    // A failure counts also if the deadline then cuts the file off. In parallel mode, mocha emits `end` again after each file that has
+    // failed to load.
+    for (const event of ['fail', 'end'])
+      runner.on(event, () => {
+        writeFileSync(results, JSON.stringify({ ...sumOf(Object.values(files)), files }))
+      })
   }
 }

@@ -13,7 +13,7 @@ WATCH_PROGRAMS=(chromium-headless-shell promtool systemd-analyze /bin/kill)
 WATCH_PACKAGES=(chromium-headless-shell prometheus systemd procps)
 # For `make thrash`: a virtual machine with Linux's rbd client, and packet loss.
 THRASH_PACKAGES=(qemu-system-x86 cpio kmod xz-utils nftables)
-# For `make check-cephadm`; and for a container with systemd and the kernel's clients, in the tests that CI runs in rotation.
+# For `make check-cephadm`; and for a container with systemd and the kernel's clients, in the tests with the tag @nightly.
 CONTAINER_PROGRAMS=(podman runc mmdebstrap systemd-nspawn jq)
 CONTAINER_PACKAGES=(podman runc mmdebstrap systemd-container jq)
 

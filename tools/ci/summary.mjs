@@ -32,11 +32,13 @@ const tailOf = (log) => {
 }
 
 /** Steps that write their own results. One that has written none was interrupted, whatever its exit code. */
-const COUNTING =
-  /^(unit|monitor|java|slow|large-monitor|random-faults|graphs|simulations|traces|check|spec|conformance|package|interop|node-\d+)$/
+const COUNTING = /^(unit|monitor|simulated|variants|check|spec|conformance)$/
+/** So does the step of one file, but all of its tests may be `@nightly`, or for a release of Ceph that is missing. */
+const OF_FILE = /^test-/
 
 const record = (file, code, seconds, cpuSeconds) => {
-  const isCutShort = !existsSync(file) && COUNTING.test(basename(file, '.json'))
+  const isCutShort =
+    !existsSync(file) && [COUNTING, OF_FILE].some((names) => names.test(basename(file, '.json')))
   const ok = code === '0' && !isCutShort
   const results = existsSync(file) ? read(file) : { ...NOTHING, passed: ok ? 1 : 0, failed: ok ? 0 : 1 }
   if (ok && COUNTING.test(basename(file, '.json')) && results.passed + results.failed + results.skipped === 0)
@@ -114,6 +116,6 @@ const sum = (directory) => {
 const [verb, path, argument = '', seconds, cpu] = process.argv.slice(2)
 if (verb === 'record') record(path, argument, Number(seconds), cpu && Number(cpu))
 else if (verb === 'skip') write(path, { ...NOTHING, skipped: 1, skips: argument.split('\n') })
-else if (verb === 'note') write(path, { ...NOTHING, notes: argument.split('\n') })
+else if (verb === 'note') write(path, { ...NOTHING, notes: argument.match(/.+/g) ?? [] })
 else if (verb === 'times') times(path)
 else sum(path)

@@ -18,8 +18,6 @@ const COPIED = [
   'package.json',
   'tsconfig.json',
 ]
-/** Its files are named by the hash of their inputs, so a bug cannot affect another copy. */
-const SHARED_CACHE = '.cache/graph'
 const CHECK_MS_MAX = 900_000
 
 export interface Failure {
@@ -34,9 +32,8 @@ export const makeCopy = (job: string): string => {
   const directory = join(ROOT, '.cache/mutant', job)
   rmSync(directory, { recursive: true, force: true })
   for (const name of COPIED) cpSync(join(ROOT, name), join(directory, name), { recursive: true })
-  mkdirSync(join(ROOT, SHARED_CACHE), { recursive: true })
   mkdirSync(join(directory, '.cache'))
-  for (const name of ['node_modules', SHARED_CACHE]) symlinkSync(join(ROOT, name), join(directory, name))
+  symlinkSync(join(ROOT, 'node_modules'), join(directory, 'node_modules'))
   return directory
 }
 

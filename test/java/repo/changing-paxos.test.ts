@@ -49,7 +49,6 @@ const runCommand = (copy: string, { line, output }: ShownCommand): void => {
     MAKELEVEL: '',
     TIER: '',
     RESULTS_FILE: undefined,
-    CHECK_TESTS: undefined,
   }
   const { status, stdout } = spawnSync('bash', ['-c', `${line} 2>&1`], { cwd: copy, env, encoding: 'utf8' })
   let rest = stdout.split('\n')

@@ -58,11 +58,9 @@ describe('make check', () => {
   })
 
   it('selects checks by the beginning of their names, and lists the names if none has it', () => {
-    const namesOf = (only: string, withoutTests = false) =>
-      selectChecks(only, withoutTests).map(({ name }) => name)
+    const namesOf = (only: string) => selectChecks(only).map(({ name }) => name)
     assert.equal(new Set(namesOf('')).size, CHECKS.length)
     assert.deepEqual(namesOf('graph/paxos'), ['graph/paxos-leaders', 'graph/paxos-faults'])
-    assert.deepEqual(namesOf('graph/paxos', true), ['graph/paxos-leaders'])
     const args = ['conformance/check/main.ts', 'raft']
     const { status, stdout } = spawnSync(process.execPath, args, { encoding: 'utf8' })
     assert.match(stdout, /^No check begins with 'raft'.*\n {2}graph\/lease\n/s)

@@ -1,4 +1,4 @@
-/** The runs of the simulator in `make check`, as tests: for `make ci`, which runs them at low priority, and for `make mutants`. */
+/** The runs of the simulator in `make check`, as tests: for `make mutants`. */
 import assert from 'node:assert/strict'
 import { runWithFaults } from '#tools/sim/fault-run.ts'
 import { FIXED_RUNS } from '#tools/sim/fixed-runs.ts'

@@ -116,10 +116,17 @@ export class RequestCode extends LeaderCode {
     return extractRequests(fifoItems(afterCommit)).map(this.nameOf)
   }
 
+  /** A peon that has accepted a value, and so has no lease, must forward the request, unless it knows the reply. */
   hold(state: MonitorState, name: string): MonitorState {
-    return this.run(this.inRole(state, 'peon.active'), (turn) =>
-      forwardToLeader(turn, this.requestAt(state, name)),
-    ).state
+    const peon = this.inRole(state, 'peon.active')
+    const request = this.requestAt(state, name)
+    const updating = { ...peon, paxos: { ...peon.paxos, mode: 'peon.updating', leaseExpireMs: 0 } } as const
+    const { routed } = this.run(updating, (turn) => dispatch(turn, request)).state
+    invariant(
+      routed.size > state.routed.size || hasReply(this.run(peon, (turn) => dispatch(turn, request))),
+      'a peon holds a write while a commit is in flight',
+    )
+    return this.run(peon, (turn) => forwardToLeader(turn, request)).state
   }
 
   private release(state: MonitorState, name: string): MonitorState {

@@ -31,6 +31,7 @@ import { putHealth, putVersion } from '../proposal/encode.ts'
 import { checkOsdMapHealth } from './health.ts'
 import { checkReleaseHealth } from './health-release.ts'
 import { withMkfsOsdMap } from './initial.ts'
+import { withoutEmptyStates } from './join/join.ts'
 import { withLaggyStatsReset } from './osd/laggy-reset.ts'
 import { withCleanTemps, withPrimedTemps } from './pg/clean-temps.ts'
 import { type CreatingPgs, encodeCreatingPgs, poolsBeingCreated } from './pg/creating-pgs/creating-pgs.ts'
@@ -55,7 +56,7 @@ export function* encodePending(context: Context, pending: OsdmapPending): StoreW
     withLaggyStatsReset(
       context.options,
       map,
-      withoutEmptyStates({ ...baseInc, modified: utimeOfMs(context.now) }),
+      withoutEmptyStates({ ...baseInc, modified: utimeOfMs(context.now) }, baseInc.newState.keys()),
     ),
   )
   const requestedMap = projectedMap(map, requestedInc)
@@ -125,12 +126,6 @@ function* withCrushBytes(inc: Incremental, { crush }: OsdmapPending, release: nu
   yield crush.itemNames.size
   return { ...inc, crush: crushMapBytes(withSizesOfRelease(crush, release)) }
 }
-
-// Drops new_state entries of 0, which would toggle UP when the incremental is applied.
-const withoutEmptyStates = (inc: Incremental): Incremental => ({
-  ...inc,
-  newState: new Map([...inc.newState].filter(([, bits]) => bits !== 0)),
-})
 
 const stampChanges = (map: OsdMap, inc: Incremental): Incremental => {
   const hasUpChange =

@@ -16,8 +16,6 @@ const PRICES: readonly Price[] = [
   // The return of the slow monitor takes an election and a recovery, whose steps each wait for it.
   { kinds: ['fsync'], from: 1.2, to: 4.5, longestMax: (seconds) => 2 + 10 * seconds },
   { kinds: ['round trip'], from: 1.2, to: 7, longestMax: (seconds) => 2 + 10 * seconds },
-  // Measured beside other writers; the cause is not known.
-  { kinds: ['round trip'], from: 0.7, to: 0.7, longestMax: () => 3 },
   // A monitor is a candidate whenever one of its heartbeats gets through.
   { kinds: ['loss'], from: 50, to: 70, longestMax: () => 60 },
   // The monitor stays a member, and its heartbeats make TCP back off from the beginning of each outage.

@@ -5,12 +5,14 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { Memo } from '#base/memo.ts'
+import { changedCopy } from '#base/overlay.ts'
 import type { DecodeError } from '#ceph/codec/error.ts'
 import { NO_ADDRS } from '#ceph/codec/type/packed-addrs.ts'
 import { OSD_STATE, OSD_WEIGHT_OUT } from './constant.ts'
+import { carryDeviceStates } from './crush-cache.ts'
 import type { Incremental } from './incremental.ts'
 import { recordChangedCopy } from './osd-column.ts'
-import { NO_OSD, type Osd, type OsdMap } from './osd-map.ts'
+import { NO_OSD, type Osd, OSD_SUMMARIES, type OsdMap } from './osd-map.ts'
 
 type OsdPart = Pick<OsdMap, 'osds' | 'hasPrimaryAffinity'>
 
@@ -31,29 +33,25 @@ const copyOsd = (osd: Osd): MutableOsd => ({
   hbFrontAddrs: osd.hbFrontAddrs,
 })
 
-// A copy-on-write array of the map's OSDs: each OSD is copied when the incremental first changes it.
+// The OSDs that an incremental changes: each is copied at its first change.
 class OsdEdits {
   private readonly before: readonly Osd[]
-  private readonly osds: Osd[]
+  private readonly maxOsd: number
+  readonly changed = new Map<number, MutableOsd>()
   /** The first changed id that is not below max_osd. */
   firstInvalidId: number | undefined
 
   constructor(osds: readonly Osd[], maxOsd: number) {
     this.before = osds
-    this.osds = osds.slice(0, maxOsd)
-    while (this.osds.length < maxOsd) this.osds.push(NO_OSD)
+    this.maxOsd = maxOsd
   }
 
   each<V>(changes: ReadonlyMap<number, V>, change: (osd: MutableOsd, value: V, id: number) => unknown): void {
+    const copyOf = (id: number): MutableOsd => copyOsd(this.before[id] ?? NO_OSD)
     changes.forEach((value, id) => {
-      const osd = this.osds[id]
-      if (osd === undefined) this.firstInvalidId ??= id
-      else change((this.osds[id] = osd === (this.before[id] ?? NO_OSD) ? copyOsd(osd) : osd), value, id)
+      if (id < 0 || id >= this.maxOsd) this.firstInvalidId ??= id
+      else change(this.changed.getOrInsertComputed(id, copyOf), value, id)
     })
-  }
-
-  done(): readonly Osd[] {
-    return this.osds
   }
 }
 
@@ -104,9 +102,10 @@ export const applyOsdChanges = (map: OsdMap, inc: Incremental): E.Either<DecodeE
     last?.hadPrimaryAffinity === hadPrimaryAffinity &&
     OSD_FIELDS.every((field) => last.inc[field] === inc[field])
   if (isCacheHit) return last.result
-  const result = computeOsdChanges(map, inc)
+  const result = computeOsdChanges(map, inc, changedCopy)
   const entry = lastApplied.set(osds, { applied: { inc, hadPrimaryAffinity, result } })
   if (E.isRight(result) && result.right.osds !== osds) {
+    recordChangedCopy(osds, result.right.osds)
     const holder = holders.get(osds)
     if (holder !== undefined) holder.applied = undefined
     holders.set(result.right.osds, entry)
@@ -114,11 +113,16 @@ export const applyOsdChanges = (map: OsdMap, inc: Incremental): E.Either<DecodeE
   return result
 }
 
-/** Like `applyOsdChanges`, without the cache. */
-export const computeOsdChanges = (map: OsdMap, inc: Incremental): E.Either<DecodeError, OsdPart> => {
+/** Like `applyOsdChanges`, without the cache. `arrayOf` makes the new array of OSDs. */
+export const computeOsdChanges = (
+  map: OsdMap,
+  inc: Incremental,
+  arrayOf: typeof changedCopy,
+): E.Either<DecodeError, OsdPart> => {
   const { osds, hasPrimaryAffinity } = map
   if (!touchesOsds(inc)) return E.right({ osds, hasPrimaryAffinity })
-  const edits = new OsdEdits(osds, inc.newMaxOsd >= 0 ? inc.newMaxOsd : osds.length)
+  const maxOsd = inc.newMaxOsd >= 0 ? inc.newMaxOsd : osds.length
+  const edits = new OsdEdits(osds, maxOsd)
   edits.each(inc.newWeight, setWeight)
   edits.each(inc.newPrimaryAffinity, (osd, affinity) => (osd.primaryAffinity = affinity))
   const removedIds: number[] = []
@@ -144,9 +148,16 @@ export const computeOsdChanges = (map: OsdMap, inc: Incremental): E.Either<Decod
   edits.each(inc.newUuid, (osd, uuid) => (osd.uuid = uuid))
   if (edits.firstInvalidId !== undefined)
     return E.left({ _tag: 'BadValue', at: 0, what: `osd.${edits.firstInvalidId} is not below max_osd` })
-  recordChangedCopy(osds, edits.done())
+  const next = arrayOf<Osd>(osds, edits.changed, maxOsd, NO_OSD)
+  const resized = Array.from(
+    { length: Math.abs(maxOsd - osds.length) },
+    (_, i) => Math.min(maxOsd, osds.length) + i,
+  )
+  const ids = [...edits.changed.keys(), ...resized]
+  OSD_SUMMARIES.carry(osds, next, ids)
+  carryDeviceStates(osds, next, ids)
   return E.right({
-    osds: edits.done(),
+    osds: next,
     // Removing an OSD resets its primary affinity, and in Ceph setting any affinity allocates the vector osd_primary_affinity.
     hasPrimaryAffinity: hasPrimaryAffinity || inc.newPrimaryAffinity.size > 0 || removedIds.length > 0,
   })

@@ -4,7 +4,7 @@
  * Source: ceph src/osd/OSDMap.h.
  */
 import { expectDefined } from '#base/assert.ts'
-import { Memo } from '#base/memo.ts'
+import { Summaries, summariesOfMaps } from '#base/summary.ts'
 import type { AddrKey } from '#ceph/codec/type/addr-key.ts'
 import { NO_ADDRS, type PackedAddrs } from '#ceph/codec/type/packed-addrs.ts'
 import type { PgKey } from '#ceph/codec/type/pg-key.ts'
@@ -185,47 +185,26 @@ export const osdIds = (map: OsdMap): readonly number[] => {
   return ids
 }
 
-interface OsdCounts {
-  readonly all: number
-  readonly up: number
-  readonly in: number
-}
+export const OSD_SUMMARIES = new Summaries<OsdMap['osds'], number, Osd>((osds, id) => osds[id])
+export const POOL_SUMMARIES = summariesOfMaps<bigint, Pool>()
+export const POOL_NAME_SUMMARIES = summariesOfMaps<bigint, string>()
 
-// The OSD counts, cached for each array of OSDs: a change to an OSD creates a new array, but most epochs change none.
-const cachedCounts = new Memo<OsdMap['osds'], OsdCounts>()
+const osdCounts = OSD_SUMMARIES.define({ all: 0, up: 0, in: 0 }, (counts, { state, weight }, _id, sign) =>
+  (state & OSD_STATE.EXISTS) === 0
+    ? counts
+    : {
+        all: counts.all + sign,
+        up: counts.up + ((state & OSD_STATE.UP) === 0 ? 0 : sign),
+        in: counts.in + (weight === OSD_WEIGHT_OUT ? 0 : sign),
+      },
+)
 
-const countsOf = (map: OsdMap): OsdCounts => {
-  const cached = cachedCounts.get(map.osds)
-  if (cached !== undefined) return cached
-  const counts = { all: 0, up: 0, in: 0 }
-  for (const osd of osdIds(map)) {
-    counts.all++
-    if (osdIsUp(map, osd)) counts.up++
-    if (osdIsIn(map, osd)) counts.in++
-  }
-  cachedCounts.set(map.osds, counts)
-  return counts
-}
+export const countOsds = (map: OsdMap): number => osdCounts(map.osds).all
+export const countUpOsds = (map: OsdMap): number => osdCounts(map.osds).up
+export const countInOsds = (map: OsdMap): number => osdCounts(map.osds).in
 
-/** Saves counting all OSDs of `after` again, which differs from `before` only in the OSDs `ids`. */
-export const carryOsdCounts = (before: OsdMap, after: OsdMap, ids: readonly number[]): void => {
-  const counts = cachedCounts.get(before.osds)
-  if (counts === undefined) return
-  const gain = (holds: (map: OsdMap, osd: number) => boolean): number =>
-    ids.reduce((sum, id) => sum + Number(holds(after, id)) - Number(holds(before, id)), 0)
-  cachedCounts.set(after.osds, {
-    all: counts.all + gain(osdExists),
-    up: counts.up + gain(osdIsUp),
-    in: counts.in + gain(osdIsIn),
-  })
-}
-
-export const countOsds = (map: OsdMap): number => countsOf(map).all
-export const countUpOsds = (map: OsdMap): number => countsOf(map).up
-export const countInOsds = (map: OsdMap): number => countsOf(map).in
+const poolIds = POOL_NAME_SUMMARIES.index((name) => name)
 
 /** Id of the pool called `name`. */
-export const poolIdOfName = (map: OsdMap, name: string): bigint | undefined => {
-  for (const [id, poolName] of map.poolNames) if (poolName === name) return id
-  return undefined
-}
+export const poolIdOfName = (map: OsdMap, name: string): bigint | undefined =>
+  poolIds(map.poolNames).get(name)

@@ -14,15 +14,10 @@ export const blocklistClear = serviceCommand({
   perms: 'rw',
   update: (context, pendings, request) => {
     const { map } = context.committed.osdmap
-    const { inc } = pendings.osdmap
+    const addrsOf = (list: typeof map.blocklist) => sortedEntries(list, byAddrKey).map(([key]) => key)
     const osdmap = withInc(pendings.osdmap, {
-      newBlocklist: new Map(),
-      oldBlocklist: [...inc.oldBlocklist, ...sortedEntries(map.blocklist, byAddrKey).map(([key]) => key)],
-      newRangeBlocklist: new Map(),
-      oldRangeBlocklist: [
-        ...inc.oldRangeBlocklist,
-        ...sortedEntries(map.rangeBlocklist, byAddrKey).map(([key]) => key),
-      ],
+      oldBlocklist: addrsOf(map.blocklist),
+      oldRangeBlocklist: addrsOf(map.rangeBlocklist),
     })
     return prepared(request, { osdmap }, done(' removed all blocklist entries'))
   },

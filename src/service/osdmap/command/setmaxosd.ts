@@ -19,7 +19,8 @@ export const osdSetmaxosd = serviceCommand({
         request,
         failed(ERRNO.ERANGE, `cannot set max_osd to ${newmax} which is > conf.mon_max_osd (${limit})`),
       )
-    const osdInUse = [...map.osds.keys()].find((osd) => osd >= newmax && osdExists(map, osd))
+    const cutOff = Array.from({ length: map.osds.length - newmax }, (_, i) => newmax + i)
+    const osdInUse = cutOff.find((osd) => osdExists(map, osd))
     if (osdInUse !== undefined)
       return replied(
         request,

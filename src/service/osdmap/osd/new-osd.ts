@@ -1,10 +1,11 @@
 /** Creates OSDs. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::_allocate_osd_id, do_osd_create, validate_osd_create. */
 import * as E from 'fp-ts/lib/Either.js'
 import { withEntry } from '#base/ordered.ts'
+import { Table } from '#base/table.ts'
 import { ERRNO } from '#ceph/errno.ts'
 import { setDeviceClass } from '#ceph/map/crush/class-edit.ts'
 import { OSD_STATE, OSD_WEIGHT_IN } from '#ceph/map/osd-map/constant.ts'
-import { osdExists, type OsdMap } from '#ceph/map/osd-map/osd-map.ts'
+import { OSD_SUMMARIES, osdExists, type OsdMap, osdOf } from '#ceph/map/osd-map/osd-map.ts'
 import { failed } from '#service/command/reply.ts'
 import type { Command, CommandReply, Context, ServicePendings } from '#service/contract.ts'
 import { crushDraft, withCrush } from '../crush/crush-change.ts'
@@ -12,10 +13,27 @@ import { linesOrJson } from '../output.ts'
 import { withInc } from '../pending.ts'
 import type { OsdmapPending } from '../state.ts'
 
-/** The existing OSD with that uuid. */
+const ID_DIGITS = 10
+
+/** `uuid id` for each existing OSD. Several may have the same uuid: destroyed ones have none. */
+const uuidsAndIds = OSD_SUMMARIES.define(
+  Table.empty<string, number>(),
+  (table, { uuid, state }, id, sign) => {
+    if ((state & OSD_STATE.EXISTS) === 0) return table
+    const key = `${uuid} ${String(id).padStart(ID_DIGITS)}`
+    return sign > 0 ? table.with(key, id) : table.without(key)
+  },
+)
+
+const freeIds = OSD_SUMMARIES.define(Table.empty<number, true>(), (ids, { state }, id, sign) => {
+  if ((state & OSD_STATE.EXISTS) !== 0) return ids
+  return sign > 0 ? ids.with(id, true) : ids.without(id)
+})
+
+/** The first existing OSD with that uuid. */
 const osdOfUuid = (map: OsdMap, uuid: string): number | undefined => {
-  const osd = map.osds.findIndex((slot, id) => slot.uuid === uuid && osdExists(map, id))
-  return osd < 0 ? undefined : osd
+  const [id] = uuidsAndIds(map.osds).values(uuid)
+  return id !== undefined && osdOf(map, id).uuid === uuid ? id : undefined
 }
 
 /** Checks whether an OSD can be created now. On success, returns its id if it already exists, and otherwise undefined. */
@@ -44,10 +62,7 @@ export const checkNewOsd = (
 }
 
 /** The lowest id below `max_osd` that is free; else `max_osd`. */
-export const freeOsdId = (map: OsdMap): number => {
-  const osd = map.osds.findIndex((_, id) => !osdExists(map, id))
-  return osd < 0 ? map.osds.length : osd
-}
+export const freeOsdId = ({ osds }: OsdMap): number => freeIds(osds).firstKey ?? osds.length
 
 /** Adds a new OSD to the pending change. Setting the weight creates the OSD; the state change only marks it as new. */
 export const withNewOsd = (

@@ -24,7 +24,6 @@ interface UpmapChange {
 
 interface UpmapInput<Args> {
   readonly map: OsdMap
-  readonly inc: Incremental
   readonly pg: KnownPg
   readonly args: Args
 }
@@ -71,12 +70,11 @@ export const changeUpmap =
   ) =>
   (context: Context, pendings: ServicePendings, request: Request, { args }: Command<Args>): CommandUpdate => {
     const { map } = context.committed.osdmap
-    const { inc } = pendings.osdmap
     const refusal = checkUpmapSupport(map, kind)
     if (refusal !== undefined) return replied(request, refusal)
     const pg = readPg(context, args.pgid)
     if (E.isLeft(pg)) return pg
-    const result = change({ map, inc, pg: pg.right, args })
+    const result = change({ map, pg: pg.right, args })
     if (E.isLeft(result)) return result
     const osdmap = withInc(pendings.osdmap, result.right.inc)
     return prepared(request, { osdmap }, done(result.right.text))

@@ -10,7 +10,7 @@ import type { Pool } from '#ceph/map/osd-map/pool.ts'
 import type { CommandUpdate } from '#service/command/command.ts'
 import { done, failed, prepared } from '#service/command/reply.ts'
 import type { CommandReply, Context, Request, ServicePendings } from '#service/contract.ts'
-import { nextPool, withPool } from '../pending.ts'
+import { withPool } from '../pending.ts'
 import { lookUpPool } from './pool-name.ts'
 
 export const APPLICATIONS_MAX = 4
@@ -38,10 +38,7 @@ export const changeApplications = (
 ): CommandUpdate => {
   const namedPool = lookUpPool(context.committed.osdmap.map, poolName)
   if (E.isLeft(namedPool)) return namedPool
-  const { id, pool: committed } = namedPool.right
-  const committedResult = change(committed)
-  if (E.isLeft(committedResult)) return committedResult
-  const pool = nextPool(context, pendings.osdmap, id)
+  const { id, pool } = namedPool.right
   const next = change(pool)
   if (E.isLeft(next)) return next
   const osdmap = withPool(pendings.osdmap, id, {

@@ -4,7 +4,7 @@ import { ERRNO, printErrno } from '#ceph/errno.ts'
 import { poolTypeOfRule } from '#ceph/map/crush/crush-map.ts'
 import { devicesOfRule } from '#ceph/map/crush/location.ts'
 import { POOL_FLAG } from '#ceph/map/osd-map/constant.ts'
-import { countInOsds, type OsdMap } from '#ceph/map/osd-map/osd-map.ts'
+import { countInOsds, type OsdMap, POOL_SUMMARIES } from '#ceph/map/osd-map/osd-map.ts'
 import type { Pool } from '#ceph/map/osd-map/pool.ts'
 import { SINCE } from '#ceph/map/release-rule.ts'
 import { failed } from '#service/command/reply.ts'
@@ -14,7 +14,20 @@ import { isInTrash, trashNote } from './trash.ts'
 // The PG limit assumes at least this many OSDs, even if the cluster has fewer so far.
 const OSDS_MIN = 3
 
-type PoolEntries = readonly (readonly [bigint, Pool])[]
+const replicasOf = ({ pgNumTarget, size }: Pool): number => pgNumTarget * size
+const replicasByRule = POOL_SUMMARIES.sums((pool) => [pool.crushRule, replicasOf(pool)])
+
+/** The PG replicas of the pools with a rule, or of all pools, without the pools `except`. */
+const countReplicas = ({ pools }: OsdMap, except: ReadonlySet<bigint | undefined>, rule?: number): number => {
+  const counts = (crushRule: number): boolean => rule === undefined || crushRule === rule
+  let sum = 0
+  for (const [crushRule, replicas] of replicasByRule(pools)) if (counts(crushRule)) sum += replicas
+  for (const id of except) {
+    const pool = id === undefined ? undefined : pools.get(id)
+    if (pool !== undefined && counts(pool.crushRule)) sum -= replicasOf(pool)
+  }
+  return sum
+}
 
 interface PoolShape {
   /** Undefined for a pool that does not exist yet. */
@@ -33,25 +46,22 @@ interface PoolShape {
 export const checkPgNum = (context: Context, pool: PoolShape): CommandReply | undefined => {
   const { map } = context.committed.osdmap
   const check = context.release < SINCE.pgLimitByRule ? checkPgNumOverall : checkPgNumByRule
-  const refusal = check(context, [...map.pools], pool)
+  const refusal = check(context, [], pool)
   if (refusal === undefined) return undefined
-  const living = [...map.pools].filter(([id]) => !isInTrash(map, id))
-  if (check(context, living, pool) !== undefined) return refusal
   const trashed = [...map.pools.keys()].filter((id) => isInTrash(map, id))
+  if (check(context, trashed, pool) !== undefined) return refusal
   return { ...refusal, text: refusal.text + trashNote(map, trashed) }
 }
 
 const checkPgNumByRule = (
   { committed, options }: Context,
-  pools: PoolEntries,
+  ignored: readonly bigint[],
   { id, pgNum, size, crushRule }: PoolShape,
 ): CommandReply | undefined => {
   const { map } = committed.osdmap
   const perOsdMax = options.int('mon_max_pg_per_osd')
   const osdCount = Math.max(devicesOfRule(map.crush, crushRule).size, OSDS_MIN)
-  const otherPgReplicas = pools
-    .filter(([other, pool]) => other !== id && pool.crushRule === crushRule)
-    .reduce((sum, [, pool]) => sum + pool.pgNumTarget * pool.size, 0)
+  const otherPgReplicas = countReplicas(map, new Set([id, ...ignored]), crushRule)
   const totalPgReplicas = otherPgReplicas + pgNum * size
   const perOsd = Math.floor(totalPgReplicas / osdCount)
   if (perOsd <= perOsdMax) return undefined
@@ -65,16 +75,14 @@ const checkPgNumByRule = (
 
 const checkPgNumOverall = (
   context: Context,
-  pools: PoolEntries,
+  ignored: readonly bigint[],
   { id: pool, pgNum, size }: PoolShape,
 ): CommandReply | undefined => {
   const { map } = context.committed.osdmap
   const perOsdMax = context.options.int('mon_max_pg_per_osd')
   const osdCount = Math.max(countInOsds(map), OSDS_MIN)
   const max = perOsdMax * osdCount
-  const otherPgReplicas = pools
-    .filter(([id]) => id !== pool)
-    .reduce((sum, [, p]) => sum + p.pgNumTarget * p.size, 0)
+  const otherPgReplicas = countReplicas(map, new Set([pool, ...ignored]))
   const totalPgReplicas = otherPgReplicas + pgNum * size
   if (totalPgReplicas <= max) return undefined
   return failed(

@@ -11,7 +11,6 @@ import type { CommandReply } from '#service/contract.ts'
 export interface NamedPool {
   readonly id: bigint
   readonly name: string
-  /** The committed pool. */
   readonly pool: Pool
 }
 

@@ -4,6 +4,7 @@
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::try_enable_stretch_mode_pools, try_enable_stretch_mode.
  */
 import * as E from 'fp-ts/lib/Either.js'
+import { memoize } from '#base/memo.ts'
 import { byBigint, sortedEntries } from '#base/ordered.ts'
 import { ERRNO } from '#ceph/errno.ts'
 import { bucketOf, CRUSH_ITEM_NONE, type CrushMap } from '#ceph/map/crush/crush-map.ts'
@@ -107,10 +108,14 @@ export const withStretchModeEnabled = (
   )
 }
 
+const bucketsByType = memoize((_: CrushMap) => new Map<number, readonly number[]>())
+
 /** All buckets of a type, searched from each root down, lowest root id first. Source: CrushWrapper::get_subtree_of_type. */
 export const bucketsOfType = (crush: CrushMap, type: number): readonly number[] =>
-  crush.buckets
-    .flatMap((bucket) => bucket?.id ?? [])
-    .filter((id) => parentOf(crush, id) === undefined && !isShadowItem(crush, id))
-    .sort((a, b) => a - b)
-    .flatMap((root) => bucketsBelow(crush, root, type))
+  bucketsByType(crush).getOrInsertComputed(type, () =>
+    crush.buckets
+      .flatMap((bucket) => bucket?.id ?? [])
+      .filter((id) => parentOf(crush, id) === undefined && !isShadowItem(crush, id))
+      .sort((a, b) => a - b)
+      .flatMap((root) => bucketsBelow(crush, root, type)),
+  )

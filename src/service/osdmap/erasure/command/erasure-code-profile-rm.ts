@@ -1,14 +1,20 @@
 /** `osd erasure-code-profile rm`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
 import { ERRNO } from '#ceph/errno.ts'
 import { POOL_TYPE } from '#ceph/map/osd-map/constant.ts'
+import { POOL_SUMMARIES } from '#ceph/map/osd-map/osd-map.ts'
 import type { Pool } from '#ceph/map/osd-map/pool.ts'
 import { serviceCommand } from '#service/command/command.ts'
 import { replied, done, failed, prepared } from '#service/command/reply.ts'
 import { withInc } from '#service/osdmap/pending.ts'
 import { trashNote } from '#service/osdmap/pool/trash.ts'
 
+const poolCounts = POOL_SUMMARIES.sums(({ type, erasureCodeProfile }) => [
+  erasureCodeProfile,
+  Number(type === POOL_TYPE.erasure),
+])
+
 export const poolsUsingProfile = (pools: ReadonlyMap<bigint, Pool>, profile: string): readonly bigint[] =>
-  [...pools]
+  (poolCounts(pools).has(profile) ? [...pools] : [])
     .filter(
       ([, { type, erasureCodeProfile }]) => type === POOL_TYPE.erasure && erasureCodeProfile === profile,
     )

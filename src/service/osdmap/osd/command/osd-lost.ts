@@ -1,5 +1,4 @@
 /** `osd lost <id>`: marks an OSD lost, so that PGs stop waiting for data that only this OSD holds. */
-import { withEntry } from '#base/ordered.ts'
 import { ERRNO } from '#ceph/errno.ts'
 import { osdExists, osdIsUp, osdOf } from '#ceph/map/osd-map/osd-map.ts'
 import { serviceCommand } from '#service/command/command.ts'
@@ -23,7 +22,7 @@ export const osdLost = serviceCommand({
     if (osdIsUp(map, id)) return replied(request, failed(ERRNO.EBUSY, `osd.${id} is not down`))
     const epoch = osdOf(map, id).info.downAt
     const osdmap = withInc(pendings.osdmap, {
-      newLost: withEntry(pendings.osdmap.inc.newLost, id, epoch),
+      newLost: new Map([[id, epoch]]),
     })
     return prepared(request, { osdmap }, done(`marked osd lost in epoch ${epoch}`))
   },

@@ -1,6 +1,5 @@
 /** `osd primary-affinity <id> <weight>`: sets how likely an OSD is to be chosen as the primary of its PGs. */
 import { printGeneral } from '#base/json.ts'
-import { withEntry } from '#base/ordered.ts'
 import { PRIMARY_AFFINITY_DEFAULT } from '#ceph/map/osd-map/constant.ts'
 import { serviceCommand } from '#service/command/command.ts'
 import { replied, done, prepared } from '#service/command/reply.ts'
@@ -18,7 +17,7 @@ export const osdPrimaryAffinity = serviceCommand({
     const refusal = checkOsdWeight(context, id, fixedPointWeight)
     if (refusal !== undefined) return replied(request, refusal)
     const osdmap = withInc(pendings.osdmap, {
-      newPrimaryAffinity: withEntry(pendings.osdmap.inc.newPrimaryAffinity, id, fixedPointWeight),
+      newPrimaryAffinity: new Map([[id, fixedPointWeight]]),
     })
     const text = `set osd.${id} primary-affinity to ${printGeneral(weight)} (${printAffinity(fixedPointWeight)})`
     return prepared(request, { osdmap }, done(text))

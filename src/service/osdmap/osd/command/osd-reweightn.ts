@@ -20,9 +20,7 @@ export const osdReweightn = serviceCommand({
     const weights = parseWeights(context.committed.osdmap.map, text)
     if (typeof weights === 'string')
       return replied(request, failed(ERRNO[weights], `unable to parse 'weights' value '${text}'`))
-    const { newWeight } = pendings.osdmap.inc
-    // Weights that are already pending take precedence.
-    const osdmap = withInc(pendings.osdmap, { newWeight: new Map([...weights, ...newWeight]) })
+    const osdmap = withInc(pendings.osdmap, { newWeight: weights })
     return prepared(request, { osdmap }, done())
   },
 })

@@ -210,7 +210,6 @@ const withBoot = (
   m: MOSDBoot,
 ): OsdmapPending => {
   const { map } = context.committed.osdmap
-  const { inc } = pending
   const osdRecord = map.osds[osd] ?? NO_OSD
   const exists = osdExists(map, osd)
   const { superblock } = m
@@ -221,19 +220,17 @@ const withBoot = (
   const weight = xinfo.oldWeight > 0 ? xinfo.oldWeight : OSD_WEIGHT_IN
   return {
     ...withInc(pending, {
-      newUpClient: withEntry(inc.newUpClient, osd, packAddrs(request.session.addrs)),
-      newUpCluster: withEntry(inc.newUpCluster, osd, packAddrs(m.clusterAddrs)),
-      newHbBackUp: withEntry(inc.newHbBackUp, osd, packAddrs(m.hbBackAddrs)),
-      newHbFrontUp: withEntry(inc.newHbFrontUp, osd, packAddrs(m.hbFrontAddrs)),
-      newXinfo: withEntry(inc.newXinfo, osd, isMarkedIn ? { ...xinfo, oldWeight: 0 } : xinfo),
+      newUpClient: new Map([[osd, packAddrs(request.session.addrs)]]),
+      newUpCluster: new Map([[osd, packAddrs(m.clusterAddrs)]]),
+      newHbBackUp: new Map([[osd, packAddrs(m.hbBackAddrs)]]),
+      newHbFrontUp: new Map([[osd, packAddrs(m.hbFrontAddrs)]]),
+      newXinfo: new Map([[osd, isMarkedIn ? { ...xinfo, oldWeight: 0 } : xinfo]]),
       ...(!exists || osdRecord.uuid !== superblock.osdFsid
-        ? { newUuid: withEntry(inc.newUuid, osd, superblock.osdFsid) }
+        ? { newUuid: new Map([[osd, superblock.osdFsid]]) }
         : {}),
-      ...(isLost ? { newLost: withEntry(inc.newLost, osd, map.epoch) } : {}),
-      ...(lastCleanInterval
-        ? { newLastCleanInterval: withEntry(inc.newLastCleanInterval, osd, lastCleanInterval) }
-        : {}),
-      ...(isMarkedIn ? { newWeight: withEntry(inc.newWeight, osd, weight) } : {}),
+      ...(isLost ? { newLost: new Map([[osd, map.epoch]]) } : {}),
+      ...(lastCleanInterval ? { newLastCleanInterval: new Map([[osd, lastCleanInterval]]) } : {}),
+      ...(isMarkedIn ? { newWeight: new Map([[osd, weight]]) } : {}),
     }),
     metadata: withEntry(
       pending.metadata,

@@ -1,6 +1,5 @@
 /** `osd pg-temp <pgid> [<id>…]`: temporarily maps a PG to other OSDs; without ids, removes the mapping. */
 import * as E from 'fp-ts/lib/Either.js'
-import { withEntry } from '#base/ordered.ts'
 import { RELEASE } from '#ceph/codec/type/release.ts'
 import { ERRNO } from '#ceph/errno.ts'
 import { osdExists } from '#ceph/map/osd-map/osd-map.ts'
@@ -19,7 +18,6 @@ export const osdPgTemp = serviceCommand({
   perms: 'rw',
   update: (context, pendings, request, { args: { pgid, id: osds } }) => {
     const { map } = context.committed.osdmap
-    const { inc } = pendings.osdmap
     const pg = readPg(context, pgid)
     if (E.isLeft(pg)) return pg
     const { key, pool, name } = pg.right
@@ -35,7 +33,7 @@ export const osdPgTemp = serviceCommand({
         request,
         failed(ERRNO.EINVAL, `${name} needs an osd for each of its ${pool.size} shards`),
       )
-    const osdmap = withInc(pendings.osdmap, { newPgTemp: withEntry(inc.newPgTemp, key, osds) })
+    const osdmap = withInc(pendings.osdmap, { newPgTemp: new Map([[key, osds]]) })
     const text =
       osds.length === 0
         ? `done cleaning up pg_temp of ${name}`

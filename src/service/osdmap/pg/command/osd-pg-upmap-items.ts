@@ -1,6 +1,5 @@
 /** `osd pg-upmap-items <pgid> (<from> <to>)…`: replaces some of the OSDs that CRUSH chooses. */
 import * as E from 'fp-ts/lib/Either.js'
-import { withEntry } from '#base/ordered.ts'
 import { CRUSH_ITEM_NONE } from '#ceph/map/crush/crush-map.ts'
 import { osdExists } from '#ceph/map/osd-map/osd-map.ts'
 import { serviceCommand } from '#service/command/command.ts'
@@ -12,7 +11,7 @@ export const osdPgUpmapItems = serviceCommand({
   help: 'set pg_upmap_items mapping <pgid>:{<id> to <id>, [...]} (developers only)',
   module: 'osd',
   perms: 'rw',
-  update: changeUpmap<UpmapArgs>('UpmapItems', ({ map, inc, pg, args: { id: ids } }) => {
+  update: changeUpmap<UpmapArgs>('UpmapItems', ({ map, pg, args: { id: ids } }) => {
     if (ids.length % 2 !== 0) return invalidUpmap('you must specify pairs of osd ids to be remapped')
     const pairs = toPairs(ids)
     if (pairs.length > pg.pool.size)
@@ -33,7 +32,7 @@ export const osdPgUpmapItems = serviceCommand({
     return items.length === 0
       ? invalidUpmap(`${warnings.join('')}${NO_VALID_ITEMS_ERROR}`)
       : E.right({
-          inc: { newPgUpmapItems: withEntry(inc.newPgUpmapItems, pg.key, items) },
+          inc: { newPgUpmapItems: new Map([[pg.key, items]]) },
           text:
             `${warnings.join('')}set ${pg.name} pg_upmap_items mapping to ` +
             `[${items.map(([from, to]) => `${from}->${to}`).join(',')}]`,

@@ -4,7 +4,6 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { expectDefined } from '#base/assert.ts'
-import { withEntry } from '#base/ordered.ts'
 import { RELEASE } from '#ceph/codec/type/release.ts'
 import { allowsOsds } from '#ceph/map/crush/verify-upmap.ts'
 import { POOL_TYPE } from '#ceph/map/osd-map/constant.ts'
@@ -25,7 +24,7 @@ export const osdPgUpmapPrimary = serviceCommand({
   help: 'set pg primary osd <pgid>:<id> (id (osd) must be part of pgid)',
   module: 'osd',
   perms: 'rw',
-  update: changeUpmap<Args>('UpmapPrimaries', ({ map, inc, pg, args: { id: osd } }) => {
+  update: changeUpmap<Args>('UpmapPrimaries', ({ map, pg, args: { id: osd } }) => {
     if (pg.pool.type !== POOL_TYPE.replicated)
       return invalidUpmap('pg-upmap-primary is only supported for replicated pools')
     if (!osdExists(map, osd)) return missingOsdError(osd)
@@ -36,7 +35,7 @@ export const osdPgUpmapPrimary = serviceCommand({
     const newActing = acting.with(position, expectDefined(acting[0], 'the first OSD')).with(0, osd)
     return allowsOsds(map.crush, pg.pool.crushRule, pg.pool.size, newActing)
       ? E.right({
-          inc: { newPgUpmapPrimaries: withEntry(inc.newPgUpmapPrimaries, pg.key, osd) },
+          inc: { newPgUpmapPrimaries: new Map([[pg.key, osd]]) },
           text: `change primary for pg ${pg.name} to osd.${osd}`,
         })
       : invalidUpmap(`can't change primary for pg ${pg.name} to osd.${osd} - illegal pg after the change`)

@@ -1,6 +1,5 @@
 /** `osd pg-upmap <pgid> <id>…`: overrides a PG's whole CRUSH mapping. */
 import * as E from 'fp-ts/lib/Either.js'
-import { withEntry } from '#base/ordered.ts'
 import { CRUSH_ITEM_NONE } from '#ceph/map/crush/crush-map.ts'
 import { osdExists } from '#ceph/map/osd-map/osd-map.ts'
 import { serviceCommand } from '#service/command/command.ts'
@@ -13,7 +12,7 @@ export const osdPgUpmap = serviceCommand({
   help: 'set pg_upmap mapping <pgid>:[<id> [<id>...]] (developers only)',
   module: 'osd',
   perms: 'rw',
-  update: changeUpmap<UpmapArgs>('Upmap', ({ map, inc, pg, args: { id: ids } }) => {
+  update: changeUpmap<UpmapArgs>('Upmap', ({ map, pg, args: { id: ids } }) => {
     const countError = osdCountError(ids.length, pg.pool)
     if (countError !== undefined) return invalidUpmap(countError)
     const osds: number[] = []
@@ -26,7 +25,7 @@ export const osdPgUpmap = serviceCommand({
     return osds.length === 0
       ? invalidUpmap(NO_VALID_ITEMS_ERROR)
       : E.right({
-          inc: { newPgUpmap: withEntry(inc.newPgUpmap, pg.key, osds) },
+          inc: { newPgUpmap: new Map([[pg.key, osds]]) },
           text: `${warnings.join('')}set ${pg.name} pg_upmap mapping to [${osds.join(',')}]`,
         })
   }),

@@ -1,6 +1,5 @@
 /** `osd primary-temp <pgid> <id>`: temporarily sets another primary for a PG; before release 18, -1 removes the mapping. */
 import * as E from 'fp-ts/lib/Either.js'
-import { withEntry } from '#base/ordered.ts'
 import { RELEASE, releaseName } from '#ceph/codec/type/release.ts'
 import { ERRNO } from '#ceph/errno.ts'
 import { osdExists } from '#ceph/map/osd-map/osd-map.ts'
@@ -35,8 +34,7 @@ export const osdPrimaryTemp = serviceCommand({
           `require_min_compat_client ${releaseName(minClientRelease)} < firefly, which is required for primary-temp`,
         ),
       )
-    const { newPrimaryTemp } = pendings.osdmap.inc
-    const osdmap = withInc(pendings.osdmap, { newPrimaryTemp: withEntry(newPrimaryTemp, key, osd) })
+    const osdmap = withInc(pendings.osdmap, { newPrimaryTemp: new Map([[key, osd]]) })
     return prepared(request, { osdmap }, done(`set ${name} primary_temp mapping to ${osd}`))
   },
 })

@@ -9,9 +9,9 @@ export const osdRmPgUpmapItems = serviceCommand({
   help: 'clear pg_upmap_items mapping for <pgid> (developers only)',
   module: 'osd',
   perms: 'rw',
-  update: changeUpmap('UpmapItems', ({ inc, pg }) =>
+  update: changeUpmap('UpmapItems', ({ pg }) =>
     E.right({
-      inc: { oldPgUpmapItems: new Set([...inc.oldPgUpmapItems, pg.key]) },
+      inc: { oldPgUpmapItems: new Set([pg.key]) },
       text: `clear ${pg.name} pg_upmap_items mapping`,
     }),
   ),

@@ -29,13 +29,8 @@ export const osdRmPgUpmapPrimaryAll = serviceCommand({
     const pool = args.pool === undefined ? undefined : lookUpPool(map, args.pool)
     if (pool !== undefined && E.isLeft(pool)) return pool
     const isCleared = (pg: PgKey): boolean => pool === undefined || poolOfPgKey(pg) === pool.right.id
-    const { oldPgUpmapPrimaries, newPgUpmapPrimaries } = pendings.osdmap.inc
     const osdmap = withInc(pendings.osdmap, {
-      oldPgUpmapPrimaries: new Set([
-        ...oldPgUpmapPrimaries,
-        ...[...map.pgUpmapPrimaries.keys()].filter(isCleared),
-      ]),
-      newPgUpmapPrimaries: new Map([...newPgUpmapPrimaries].filter(([pg]) => !isCleared(pg))),
+      oldPgUpmapPrimaries: new Set([...map.pgUpmapPrimaries.keys()].filter(isCleared)),
     })
     const scope = pool === undefined ? '' : ` for pool '${pool.right.name}'`
     return prepared(request, { osdmap }, done(`cleared all pg_upmap_primary mappings${scope}`))

@@ -12,11 +12,11 @@ export const osdRmPgUpmapPrimary = serviceCommand({
   help: 'clear pg primary setting for <pgid>',
   module: 'osd',
   perms: 'rw',
-  update: changeUpmap('UpmapPrimaries', ({ inc, pg }) =>
+  update: changeUpmap('UpmapPrimaries', ({ pg }) =>
     pg.pool.type !== POOL_TYPE.replicated
       ? invalidUpmap('pg-upmap-primary is only supported for replicated pools')
       : E.right({
-          inc: { oldPgUpmapPrimaries: new Set([...inc.oldPgUpmapPrimaries, pg.key]) },
+          inc: { oldPgUpmapPrimaries: new Set([pg.key]) },
           text: `clear ${pg.name} pg_upmap_primary mapping`,
         }),
   ),

@@ -9,9 +9,9 @@ export const osdRmPgUpmap = serviceCommand({
   help: 'clear pg_upmap mapping for <pgid> (developers only)',
   module: 'osd',
   perms: 'rw',
-  update: changeUpmap('Upmap', ({ inc, pg }) =>
+  update: changeUpmap('Upmap', ({ pg }) =>
     E.right({
-      inc: { oldPgUpmap: new Set([...inc.oldPgUpmap, pg.key]) },
+      inc: { oldPgUpmap: new Set([pg.key]) },
       text: `clear ${pg.name} pg_upmap mapping`,
     }),
   ),

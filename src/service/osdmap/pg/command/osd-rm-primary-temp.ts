@@ -1,6 +1,5 @@
 /** `osd rm-primary-temp <pgid>`: removes the mapping that `osd primary-temp` set. */
 import * as E from 'fp-ts/lib/Either.js'
-import { withEntry } from '#base/ordered.ts'
 import { RELEASE } from '#ceph/codec/type/release.ts'
 import { serviceCommand } from '#service/command/command.ts'
 import { done, prepared } from '#service/command/reply.ts'
@@ -19,8 +18,7 @@ export const osdRmPrimaryTemp = serviceCommand({
     const pg = readPg(context, pgid)
     if (E.isLeft(pg)) return pg
     const { key, name } = pg.right
-    const { newPrimaryTemp } = pendings.osdmap.inc
-    const osdmap = withInc(pendings.osdmap, { newPrimaryTemp: withEntry(newPrimaryTemp, key, -1) })
+    const osdmap = withInc(pendings.osdmap, { newPrimaryTemp: new Map([[key, -1]]) })
     return prepared(request, { osdmap }, done(`set ${name} primary_temp mapping to -1`))
   },
 })

@@ -1,6 +1,5 @@
 /** `pg repeer <pgid>`: makes a PG peer again by briefly changing its acting set. */
 import * as E from 'fp-ts/lib/Either.js'
-import { withEntry } from '#base/ordered.ts'
 import type { PgKey } from '#ceph/codec/type/pg-key.ts'
 import { ERRNO } from '#ceph/errno.ts'
 import { osdIds, osdIsUp } from '#ceph/map/osd-map/osd-map.ts'
@@ -30,14 +29,14 @@ export const pgRepeer = serviceCommand({
       : new Map<PgKey, number>()
     const { acting, actingPrimary: primary } = placementOf({ ...map, primaryTemp }, pg.right.key)
     if (primary < 0) return replyTryAgain('pg currently has no primary')
-    const otherUpOsd = osdIds(map).find((osd) => osd !== primary && osdIsUp(map, osd))
+    const otherUpOsd =
+      acting.length > 1 ? undefined : osdIds(map).find((osd) => osd !== primary && osdIsUp(map, osd))
     // A pg_temp with only the primary forces peering, after which the primary restores the acting set. If the acting set already has only
     // the primary, the pg_temp adds another OSD.
     const osds = acting.length > 1 ? [primary] : otherUpOsd === undefined ? undefined : [primary, otherUpOsd]
     if (osds === undefined) return replyTryAgain('not enough up OSDs in the cluster to force repeer')
     const temp = context.release >= SINCE.paddedRepeer ? fitToPoolSize(pg.right.pool, osds) : osds
-    const { newPgTemp } = pendings.osdmap.inc
-    const osdmap = withInc(pendings.osdmap, { newPgTemp: withEntry(newPgTemp, pg.right.key, temp) })
+    const osdmap = withInc(pendings.osdmap, { newPgTemp: new Map([[pg.right.key, temp]]) })
     return prepared(request, { osdmap }, done())
   },
 })

@@ -10,7 +10,7 @@ import { RELEASE } from '#ceph/codec/type/release.ts'
 import { ERRNO } from '#ceph/errno.ts'
 import { serviceCommand } from '#service/command/command.ts'
 import { replied, done, failed, prepared } from '#service/command/reply.ts'
-import { nextPool, withPool } from '#service/osdmap/pending.ts'
+import { withPool } from '#service/osdmap/pending.ts'
 import { lookUpPool } from '../pool-name.ts'
 import { hasPoolSnaps, hasUnmanagedSnaps } from '../pool-snap.ts'
 import { withRemovedSnaps } from '../removed-snaps.ts'
@@ -57,7 +57,7 @@ export const poolForceRemoveSnap = serviceCommand({
     )
     if (isDryRun) return replied(request, reply)
     const { osdmap } = pendings
-    const next = { ...nextPool(context, osdmap, id), snapEpoch: osdmap.inc.epoch }
+    const next = { ...pool, snapEpoch: osdmap.inc.epoch }
     const stamped = withPool(osdmap, id, next)
     const nextPending = snapsToRemove.length === 0 ? stamped : withRemovedSnaps(stamped, id, snapsToRemove)
     return prepared(request, { osdmap: nextPending }, reply)

@@ -5,7 +5,7 @@ import { ERRNO } from '#ceph/errno.ts'
 import { isPoolInUse } from '#ceph/map/fs-map/fs-map-query.ts'
 import { serviceCommand } from '#service/command/command.ts'
 import { replied, done, failed, prepared } from '#service/command/reply.ts'
-import { nextPool, withPool } from '#service/osdmap/pending.ts'
+import { withPool } from '#service/osdmap/pending.ts'
 import { lookUpPool } from '../pool-name.ts'
 import { addPoolSnap, hasUnmanagedSnaps, snapIdOfName } from '../pool-snap.ts'
 
@@ -18,15 +18,12 @@ export const poolMksnap = serviceCommand({
   update: (context, pendings, request, { args: { pool: name, snap } }) => {
     const namedPool = lookUpPool(context.committed.osdmap.map, name)
     if (E.isLeft(namedPool)) return namedPool
-    const { id, pool: committed } = namedPool.right
-    if (hasUnmanagedSnaps(committed))
+    const { id, pool } = namedPool.right
+    if (hasUnmanagedSnaps(pool))
       return replied(request, failed(ERRNO.EINVAL, `pool ${name} is in unmanaged snaps mode`))
-    const existsReply = done(`pool ${name} snap ${snap} already exists`)
-    if (snapIdOfName(committed, snap) !== undefined) return replied(request, existsReply)
-    if (committed.tierOf >= 0n) return replied(request, failed(ERRNO.EINVAL, `pool ${name} is a cache tier`))
-    const pool = nextPool(context, pendings.osdmap, id)
     if (snapIdOfName(pool, snap) !== undefined)
-      return prepared(request, { osdmap: pendings.osdmap }, existsReply)
+      return replied(request, done(`pool ${name} snap ${snap} already exists`))
+    if (pool.tierOf >= 0n) return replied(request, failed(ERRNO.EINVAL, `pool ${name} is a cache tier`))
     if (isPoolInUse(pendings.mdsmap.map, id))
       return replied(request, failed(ERRNO.EOPNOTSUPP, `pool ${name} is in use by CephFS`))
     const updatedPool = addPoolSnap(pool, snap, utimeOfMs(context.now), pendings.osdmap.inc.epoch)

@@ -1,5 +1,4 @@
 /** `osd pool rename`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::_prepare_rename_pool. */
-import { withEntry } from '#base/ordered.ts'
 import { ERRNO } from '#ceph/errno.ts'
 import { poolIdOfName } from '#ceph/map/osd-map/osd-map.ts'
 import { serviceCommand } from '#service/command/command.ts'
@@ -31,9 +30,8 @@ export const poolRename = serviceCommand({
     if (source === undefined) return replied(request, failed(ERRNO.ENOENT, `unrecognized pool '${srcpool}'`))
     if (target !== undefined)
       return replied(request, failed(ERRNO.EEXIST, `pool '${destpool}' already exists`))
-    const { inc } = pendings.osdmap
     const osdmap = withInc(restoreFromTrash(context, pendings.osdmap, source, srcpool), {
-      newPoolNames: withEntry(inc.newPoolNames, source, destpool),
+      newPoolNames: new Map([[source, destpool]]),
     })
     return prepared(request, { osdmap }, done(`pool '${srcpool}' renamed to '${destpool}'`))
   },

@@ -4,7 +4,7 @@ import { ERRNO } from '#ceph/errno.ts'
 import { SINCE } from '#ceph/map/release-rule.ts'
 import { serviceCommand } from '#service/command/command.ts'
 import { replied, done, failed, prepared } from '#service/command/reply.ts'
-import { nextPool, withPool } from '#service/osdmap/pending.ts'
+import { withPool } from '#service/osdmap/pending.ts'
 import { lookUpPool } from '../pool-name.ts'
 import { hasUnmanagedSnaps, removePoolSnap, snapIdOfName } from '../pool-snap.ts'
 import { withRemovedSnaps } from '../removed-snaps.ts'
@@ -18,16 +18,12 @@ export const poolRmsnap = serviceCommand({
   update: (context, pendings, request, { args: { pool: name, snap } }) => {
     const namedPool = lookUpPool(context.committed.osdmap.map, name)
     if (E.isLeft(namedPool)) return namedPool
-    const { id, pool: committed } = namedPool.right
-    if (hasUnmanagedSnaps(committed))
+    const { id, pool } = namedPool.right
+    if (hasUnmanagedSnaps(pool))
       return replied(request, failed(ERRNO.EINVAL, `pool ${name} is in unmanaged snaps mode`))
-    if (snapIdOfName(committed, snap) === undefined)
-      return replied(request, done(`pool ${name} snap ${snap} does not exist`))
-    const { osdmap } = pendings
-    const pool = nextPool(context, osdmap, id)
     const snapId = snapIdOfName(pool, snap)
-    if (snapId === undefined)
-      return prepared(request, { osdmap }, done(`already removed pool ${name} snap ${snap}`))
+    if (snapId === undefined) return replied(request, done(`pool ${name} snap ${snap} does not exist`))
+    const { osdmap } = pendings
     const pendingWithoutSnap = withPool(
       osdmap,
       id,

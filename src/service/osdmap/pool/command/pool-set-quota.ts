@@ -5,7 +5,7 @@ import { ERRNO } from '#ceph/errno.ts'
 import { SINCE } from '#ceph/map/release-rule.ts'
 import { serviceCommand } from '#service/command/command.ts'
 import { replied, done, failed, prepared } from '#service/command/reply.ts'
-import { nextPool, withPool } from '#service/osdmap/pending.ts'
+import { withPool } from '#service/osdmap/pending.ts'
 import { lookUpPool } from '../pool-name.ts'
 
 export const poolSetQuota = serviceCommand({
@@ -30,8 +30,8 @@ export const poolSetQuota = serviceCommand({
     if (E.isLeft(value))
       return replied(request, failed(ERRNO.EINVAL, `error parsing value '${val}': ${value.left}`))
     const quota = field === 'max_objects' ? { quotaMaxObjects: value.right } : { quotaMaxBytes: value.right }
-    const { id } = namedPool.right
-    const osdmap = withPool(pendings.osdmap, id, { ...nextPool(context, pendings.osdmap, id), ...quota })
+    const { id, pool } = namedPool.right
+    const osdmap = withPool(pendings.osdmap, id, { ...pool, ...quota })
     return prepared(request, { osdmap }, done(`set-quota ${field} = ${value.right} for pool ${name}`))
   },
 })

@@ -10,7 +10,7 @@ import { RELEASE } from '#ceph/codec/type/release.ts'
 import { ERRNO } from '#ceph/errno.ts'
 import { serviceCommand } from '#service/command/command.ts'
 import { replied, done, failed, prepared } from '#service/command/reply.ts'
-import { nextPool, withPool } from '#service/osdmap/pending.ts'
+import { withPool } from '#service/osdmap/pending.ts'
 import { bucketsOfType } from '#service/osdmap/stretch/enable.ts'
 import { lookUpPool } from '../pool-name.ts'
 import { refusalInStretchMode, withStretchArgs } from '../pool-stretch.ts'
@@ -58,7 +58,7 @@ export const poolStretchSet = serviceCommand({
     const overflowingArg = countArgs.find((name) => args[name] > COUNT_MAX)
     if (overflowingArg !== undefined)
       return refuse(ERRNO.EINVAL, `${overflowingArg}=${args[overflowingArg]} must be <= ${COUNT_MAX}`)
-    const pool = nextPool(context, pendings.osdmap, namedPool.right.id)
+    const { pool } = namedPool.right
     const resized = withStretchArgs(context, namedPool.right.id, pool, args)
     if (E.isLeft(resized)) return resized
     const osdmap = withPool(pendings.osdmap, namedPool.right.id, {

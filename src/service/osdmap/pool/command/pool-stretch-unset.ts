@@ -6,7 +6,7 @@ import { isStretchPool, type Pool } from '#ceph/map/osd-map/pool.ts'
 import { type CommandUpdate, serviceCommand } from '#service/command/command.ts'
 import { replied, done, failed, prepared } from '#service/command/reply.ts'
 import type { Context, Request, ServicePendings } from '#service/contract.ts'
-import { nextPool, withPool } from '#service/osdmap/pending.ts'
+import { withPool } from '#service/osdmap/pending.ts'
 import { lookUpPool } from '../pool-name.ts'
 import { refusalInStretchMode, withStretchArgs } from '../pool-stretch.ts'
 import type { PoolChange } from '../pool-variable.ts'
@@ -21,7 +21,7 @@ const unsetStretch = (
 ): CommandUpdate => {
   const namedPool = lookUpPool(context.committed.osdmap.map, name)
   if (E.isLeft(namedPool)) return namedPool
-  const pool = nextPool(context, pendings.osdmap, namedPool.right.id)
+  const { pool } = namedPool.right
   if (!isStretchPool(pool))
     return replied(request, failed(ERRNO.ENOENT, `pool ${name} is not a stretch pool`))
   const modeRefusal = refusalInStretchMode(context.committed.osdmap.map)

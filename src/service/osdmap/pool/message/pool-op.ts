@@ -3,6 +3,7 @@
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_pool_op, prepare_pool_op, enforce_pool_op_caps.
  */
 import * as E from 'fp-ts/lib/Either.js'
+import { expectDefined } from '#base/assert.ts'
 import { withEntry } from '#base/ordered.ts'
 import { mayWritePool } from '#ceph/auth/cap/osd-cap.ts'
 import { capsText } from '#ceph/auth/entity-auth.ts'
@@ -198,16 +199,10 @@ const changeSnaps = (context: Context, pending: OsdmapPending, m: MPoolOp): Pool
   const pool = nextPool(context, pending, id)
   const { epoch } = pending.inc
   switch (m.op) {
-    case POOL_OP.CREATE_SNAP: {
-      if (hasUnmanagedSnaps(pool)) return ERRNO.EINVAL
-      const exists = snapIdOfName(pool, m.name) !== undefined
-      const updatedPool = exists ? pool : addPoolSnap(pool, m.name, utimeOfMs(context.now), epoch)
-      return { pending: withPool(pending, id, updatedPool) }
-    }
+    case POOL_OP.CREATE_SNAP:
+      return { pending: withPool(pending, id, addPoolSnap(pool, m.name, utimeOfMs(context.now), epoch)) }
     case POOL_OP.DELETE_SNAP: {
-      if (hasUnmanagedSnaps(pool)) return ERRNO.EINVAL
-      const snap = snapIdOfName(pool, m.name)
-      if (snap === undefined) return { pending }
+      const snap = expectDefined(snapIdOfName(pool, m.name), 'the snapshot that the query has found')
       return {
         pending: withRemovedSnaps(
           withPool(pending, id, removePoolSnap(pool, snap, epoch, context.release)),
@@ -217,7 +212,6 @@ const changeSnaps = (context: Context, pending: OsdmapPending, m: MPoolOp): Pool
       }
     }
     case POOL_OP.CREATE_UNMANAGED_SNAP: {
-      if (hasPoolSnaps(pool)) return ERRNO.EINVAL
       const updatedPool = addUnmanagedSnap(pool, epoch)
       const response = toBytes((w) => {
         w.u64(updatedPool.snapSeq)

@@ -9,7 +9,7 @@ import { OSD_FAILURE } from '#ceph/message/osd-failure.ts'
 import { MONITOR_LIMITS } from '#monitor/core/limits.ts'
 import { bootAt, clientAddrsOf, largeMap, osdPeer } from '#tools/harness/simulated/large-cluster.ts'
 import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
-import { startWithMap } from '../../core/start-with-map.ts'
+import { startWithMap } from '#test/standalone/monitor/core/start-with-map.ts'
 
 const MONITORS = [
   [0, 'the leader'],

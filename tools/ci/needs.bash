@@ -3,7 +3,7 @@
 
 CEPH_RELEASE=16.2
 CEPH_PROGRAMS=(ceph ceph-mon ceph-osd ceph-mgr ceph-mds ceph-fuse radosgw ceph-authtool ceph-kvstore-tool)
-CEPH_PACKAGES=(ceph-mon ceph-common ceph-osd ceph-mgr ceph-mds ceph-fuse radosgw ceph-base python3-rados python3-pytest python3-pytest-xdist python3-boto3)
+CEPH_PACKAGES=(ceph-mon ceph-common ceph-osd ceph-mgr ceph-mds ceph-fuse radosgw ceph-base python3-rados python3-pytest python3-pytest-xdist python3-boto3 python3-venv)
 # Debian suites with newer releases of Ceph, 18.2 and 20.2, which are tested too if available.
 NEWER_SUITES=(trixie forky)
 JAVA_MAJOR_MIN=25
@@ -20,7 +20,7 @@ CONTAINER_PACKAGES=(podman runc mmdebstrap systemd-container jq)
 have_ceph() {
   local program
   for program in "${CEPH_PROGRAMS[@]}"; do command -v "$program" >/dev/null || return 1; done
-  /usr/bin/python3 -c 'import boto3, pytest, rados, xdist' 2>/dev/null || return 1
+  /usr/bin/python3 -c 'import boto3, ensurepip, pytest, rados, xdist' 2>/dev/null || return 1
   [[ $(ceph-mon --version 2>/dev/null) == "ceph version $CEPH_RELEASE."* ]]
 }
 

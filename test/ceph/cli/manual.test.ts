@@ -10,14 +10,12 @@ import { haveCeph } from '../support/real-mon.ts'
 
 const COMMAND_MS_MAX = 240_000
 
-/** Where the test departs from the pages: smaller clusters, free ports, a file for a disk, and a cheap key derivation. */
+/** The pages' examples get only free ports and paths. */
 const ADAPTED = [
-  ['--simulate 1000', '--simulate 12 --monitors 1 --port 0'],
-  ['--like dumps', '--like dumps --monitors 1'],
+  ['--simulate 1000', '--simulate 1000 --port 0'],
   ['/var/lib/ceph/mon/ceph-a', 'cluster/mon.a'],
   ['127.0.0.1:3301', "$(monclave status | awk '/^mon.b/ { print $2 }')"],
   ['/dev/vg/osd-block', 'disk'],
-  ['luksAddKey', 'luksAddKey --pbkdf-force-iterations 1000'],
 ] as const
 
 describe('the examples of the manual', () => {
@@ -89,7 +87,8 @@ describe('the examples of the manual', () => {
     assert.match(shell('monclave store cluster', 1), /has no store\.db/)
   })
 
-  it('start simulated OSDs, ask whatif about them, and copy their cluster', async () => {
+  it('start simulated OSDs, ask whatif about them, and copy their cluster @nightly', async function () {
+    this.timeout(900_000)
     const [start, copy] = examplesIn('docs/simulated-osds.md')
     follow(start)
     shell('monclave simulate rate 10T; monclave simulate start host3; ceph osd getcrushmap -o crushmap')

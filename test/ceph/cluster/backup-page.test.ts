@@ -49,7 +49,6 @@ describe('the commands for backups and disasters', () => {
     done.add(line)
     return line
       .replace(/(?<= )\/(srv|var)\//, `${cluster.directory}/$1/`)
-      .replace(' -o ceph -g ceph', '')
       .replace('age1…', recipient)
       .replace('.trash.5.', `.trash.${photosId}.`)
   }

@@ -1,7 +1,7 @@
 /** The examples of the manual, and the user who runs them. */
 import assert from 'node:assert/strict'
-import { execFile, spawnSync } from 'node:child_process'
-import { chmodSync, chownSync, mkdtempSync } from 'node:fs'
+import { execFile, execFileSync, spawnSync } from 'node:child_process'
+import { chmodSync, mkdtempSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { promisify } from 'node:util'
 import { examplesIn } from '#tools/docs/examples.ts'
@@ -23,12 +23,8 @@ export const guideExample = (heading: string, language = 'sh', index = 0): strin
   return found.text
 }
 
-/** The commands after the first, which must install the clients. The test supplies these in fixed versions instead. */
-export const afterInstall = (commands: string, install: string): string => {
-  const [first = '', ...rest] = commands.split('\n')
-  assert.ok(first.endsWith(install), first)
-  return rest.join('\n')
-}
+/** The variables by which npm and pip reach their registries from this machine. */
+const NETWORK = /^(?:PIP_|NODE_EXTRA_CA_CERTS$|(?:https?|no)_proxy$)/i
 
 /** Runs shell commands in an empty home beside `project`, and without root if that user can run this Node.js. */
 export const runAsNewUser = async (project: string, commands: string): Promise<string> => {
@@ -36,8 +32,11 @@ export const runAsNewUser = async (project: string, commands: string): Promise<s
   chmodSync(dirname(project), 0o755)
   const nobody = { uid: 65_534, gid: 65_534 }
   const isOther = process.getuid?.() === 0 && spawnSync(process.execPath, ['-v'], nobody).status === 0
-  if (isOther) chownSync(home, nobody.uid, nobody.gid)
+  if (isOther) execFileSync('chown', ['-R', `${nobody.uid}:${nobody.gid}`, home, project])
   const PATH = `${dirname(process.execPath)}:/usr/bin:/bin`
-  const user = isOther ? { ...nobody, env: { PATH, HOME: home, PYTHONDONTWRITEBYTECODE: '1' } } : { env }
+  const network = Object.fromEntries(Object.entries(env).filter(([name]) => NETWORK.test(name)))
+  const user = isOther
+    ? { ...nobody, env: { ...network, PATH, HOME: home, PYTHONDONTWRITEBYTECODE: '1' } }
+    : { env }
   return (await run('sh', ['-e', '-c', commands], { cwd: project, ...user })).stdout
 }

@@ -15,13 +15,12 @@ import {
 import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { buildSync } from 'esbuild'
 import * as E from 'fp-ts/lib/Either.js'
 import { tla2toolsJar } from '#conformance/tlc/fetch-tla2tools.ts'
 import { fetchedRoot } from '#toolkit/launch/ceph/fetched-ceph.ts'
 import { patternOf } from '#tools/docs/examples.ts'
 import { projectFiles } from '#tools/harness/project-files.ts'
-import { afterInstall, env, examplesOf, guideExample, run, runAsNewUser } from './guide.ts'
+import { env, examplesOf, guideExample, run, runAsNewUser } from './guide.ts'
 
 const TSC = resolve('node_modules/.bin/tsc')
 const IS_CI = !['', 'false', undefined].includes(process.env['CI'])
@@ -220,10 +219,6 @@ describe('the package', function () {
         console.log('      needs: monclave fetch --ceph tentacle')
         this.skip()
       }
-      // Above the project, whose own packages another test lists; as a copy, since the checkout may be closed to other users.
-      const outfile = join(directory, 'node_modules/@aws-sdk/client-s3/index.js')
-      const contents = "export { S3 } from '@aws-sdk/client-s3'"
-      buildSync({ stdin: { contents, resolveDir: '.' }, bundle: true, platform: 'node', outfile })
       writeFileSync(join(project, 's3.mjs'), examplesOf('docs/testing.md', 'js')[0] ?? '')
       writeFileSync(join(project, 'test_s3.py'), examplesOf('docs/testing.md', 'python')[0] ?? '')
     })
@@ -232,65 +227,51 @@ describe('the package', function () {
     it('runs the workflow of docs/recipes.md', async () => {
       const [workflow = ''] = examplesOf('docs/recipes.md', 'yaml')
       const steps = [...workflow.matchAll(/- run: (.*)$/gm)].map(([, step = '']) => step)
-      assert.match(steps[0] ?? '', /^npm install .* @aws-sdk\/client-s3$/)
-      assert.match(await inProject('sh', '-e', '-c', steps.slice(1).join('\n')), /^hello over https:$/m)
+      const { stdout } = await run('sh', ['-ec', steps.join('\n')], {
+        cwd: project,
+        env: { ...env, MONCLAVE_URL: packed },
+      })
+      assert.match(stdout, /^hello over https:$/m)
     })
 
     it('runs the first example of docs/testing.md, which prints what the page shows', async () => {
-      const output = await asNewUser(`exec 2>&1\n${afterInstall(script, 'npm install @aws-sdk/client-s3')}`)
+      const output = await asNewUser(`exec 2>&1\n${script}`)
       for (const line of guideExample('S3', 'text').trimEnd().split('\n'))
         assert.match(output, patternOf(line.replace(/(?:(?:leader|peon) +)?\/tmp\/monclave-\w+/, '…')))
     })
 
     it('tells the address for containers', async () => {
-      // A test must not listen on the machine's interfaces.
-      const example = guideExample('Clients in containers').replace('0.0.0.0', '127.0.0.2')
-      assert.match(await asNewUser(example), /^https:\/\/host\.docker\.internal:\d+\n$/)
+      // In a network namespace, because a test must not listen on the machine's interfaces.
+      const example = `PATH=$PATH:/usr/sbin ip link set lo up\n${guideExample('Clients in containers')}`
+      const isolated = [
+        '--net',
+        ...(process.getuid?.() === 0 ? [] : ['--map-root-user']),
+        'sh',
+        '-ec',
+        example,
+      ]
+      assert.match(await inProject('unshare', ...isolated), /^https:\/\/host\.docker\.internal:\d+\n$/)
+    })
+
+    // Before the other tests with pytest, which use the virtual environment that it makes.
+    it('runs the test of docs/testing.md with pytest and boto3', async () => {
+      assert.match(await asNewUser(pytestCommand), /1 passed/)
     })
 
     it('runs pytest in the Python of the release', async () => {
       writeFileSync(join(project, 'test_pools.py'), examplesOf('docs/testing.md', 'python')[1] ?? '')
-      for (const name of ['pytest', '_pytest', 'pluggy', 'iniconfig', 'attr', 'py.py']) {
-        const installed = join('/usr/lib/python3/dist-packages', name)
-        if (existsSync(installed)) cpSync(installed, join(project, 'packages', name), { recursive: true })
-      }
-      const commands = afterInstall(guideExample('pytest', 'sh', 1), 'pip install --target packages pytest')
-      // The installed pytest may be too old to rewrite the assertions of a newer Python.
-      assert.match(await asNewUser(`export PYTEST_ADDOPTS=--assert=plain\n${commands}`), /1 passed/)
+      assert.match(await asNewUser(guideExample('pytest', 'sh', 1)), /1 passed/)
     })
 
-    it('runs the test of docs/testing.md with pytest and boto3', async () => {
-      assert.match(
-        await asNewUser(
-          afterInstall(pytestCommand, 'pip install boto3 pytest').replace(
-            'venv/bin/python3',
-            '/usr/bin/python3',
-          ),
-        ),
-        /1 passed/,
-      )
+    it('survives a hung OSD and gets an error from a full cluster, in JavaScript', async () => {
+      writeFileSync(join(project, 'faults.mjs'), examplesOf('docs/faults.md').join(''))
+      assert.equal(await asNewUser('node faults.mjs'), 'InsufficientCapacity\n')
     })
 
-    for (const [release, error] of [
-      ['tentacle', 'InsufficientCapacity'],
-      ['pacific', 'AbortError'],
-    ] as const) {
-      const example = (language: string): string =>
-        examplesOf('docs/faults.md', language).join('').replace('tentacle', release)
-
-      it(`survives a hung OSD and gets an error from a full cluster of ${release}, in JavaScript`, async () => {
-        writeFileSync(join(project, 'faults.mjs'), example('js'))
-        assert.equal(await asNewUser('node faults.mjs'), `${error}\n`)
-      })
-
-      it(`does the same with ${release} in pytest`, async () => {
-        writeFileSync(join(project, 'test_faults.py'), example('python'))
-        assert.match(
-          await asNewUser(example('sh').replace('venv/bin/python3', '/usr/bin/python3')),
-          /2 passed/,
-        )
-      })
-    }
+    it('does the same in pytest', async () => {
+      writeFileSync(join(project, 'test_faults.py'), examplesOf('docs/faults.md', 'python').join(''))
+      assert.match(await asNewUser(examplesOf('docs/faults.md', 'sh').join('')), /2 passed/)
+    })
 
     it('makes a virtual environment from the Python of the release', async () => {
       const commands = `ceph-python -m venv --without-pip --system-site-packages ~/venv

@@ -223,8 +223,9 @@ const submit = async (
   args: CephArguments,
   input: Buffer,
 ): Promise<CommandOutput> => {
+  const kind = args.words[0] === 'tell' ? 'MCommand' : 'MMonCommand'
   const output = outputOf(
-    await session.command(command, input, args.words[0] === 'tell' ? 'MCommand' : 'MMonCommand'),
+    await session.command(command, input, kind, quorumCommands(session.monmap.minMonRelease)),
   )
   return args.isVerbose === true
     ? { ...output, err: `Submitting command: ${JSON.stringify(command)}\n${output.err}`.trimEnd() }

@@ -13,6 +13,7 @@ import type { RawMessage } from '#ceph/message/raw.ts'
 import { UNSENT_BYTES_MAX } from '#io/net/limit.ts'
 import { messageBytes } from '#io/net/msgr2/session.ts'
 import type { CommandJson } from '#service/command/command-argv.ts'
+import { parseSignature, prefixOf } from '#service/command/command-signature.ts'
 import { TIMER_MS_MAX } from './link-options.ts'
 import { MonLink } from './mon-link.ts'
 import type { MonTarget } from './mon-target.ts'
@@ -47,6 +48,19 @@ export const IN_FLIGHT_BYTES_MAX = 16 * 1024 * 1024
 export const REQUEST_BYTES_MAX = UNSENT_BYTES_MAX - IN_FLIGHT_BYTES_MAX
 const NO_BYTES = Buffer.alloc(0)
 const CLOSED = 'the client is closed'
+
+/** Ceph's monitors refuse a whole number without a fraction for a parameter of type CephFloat. Source: ceph src/common/cmdparse.h cmd_getval. */
+const commandText = (command: CommandJson, described: readonly { readonly signature: string }[]): string => {
+  const prefix = String(command['prefix'])
+  const floats = described
+    .filter(({ signature }) => signature.startsWith(prefix) && prefixOf(signature) === prefix)
+    .flatMap(({ signature }) => parseSignature(signature).parameters)
+    .flatMap((parameter) => (parameter.get('type') === 'CephFloat' ? (parameter.get('name') ?? []) : []))
+  return floats.reduce(
+    (json, name) => json.replace(new RegExp(`"${RegExp.escape(name)}":-?\\d+(?=[,}])`), '$&.0'),
+    JSON.stringify(command),
+  )
+}
 
 export class MonSession {
   /** The outcome of the first login, which commands must wait for. Errors: why no monitor has accepted the client. */
@@ -108,8 +122,9 @@ export class MonSession {
     command: CommandJson,
     data: Buffer = NO_BYTES,
     kind: 'MMonCommand' | 'MCommand' = 'MMonCommand',
+    described: readonly { readonly signature: string }[] = [],
   ): Promise<E.Either<string, MonReply>> {
-    const json = JSON.stringify(command)
+    const json = commandText(command, described)
     const bytes = Buffer.byteLength(json) + data.length
     if (bytes > REQUEST_BYTES_MAX) {
       const text = `command of ${bytes} bytes exceeds ${REQUEST_BYTES_MAX}: send less at once`

@@ -9,6 +9,7 @@ import { loadOptions } from '#daemon/conf/load-options.ts'
 import type { LogLevel } from '#service/contract.ts'
 import { type MonReply, MonSession } from '../client/mon-session.ts'
 import { type MonTarget, resolveMonTarget } from '../client/mon-target.ts'
+import type { DescribedCommand } from '../client/described-commands.ts'
 import { argumentCheck } from './command-arguments.ts'
 import { LogFeed, type LogLine } from './log-feed.ts'
 import { MapFeed, type Maps } from './map-feed.ts'
@@ -118,6 +119,7 @@ export const connect = async (options: ConnectOptions = {}): Promise<Client> => 
 class MonClient implements Client {
   fsid = ''
   private readonly session: MonSession
+  private described: readonly DescribedCommand[] = []
   private readonly checkArguments: ReturnType<typeof argumentCheck>
   private readonly feeds: { readonly [M in keyof Maps]: MapFeed<M> } = {
     osdmap: new MapFeed('osdmap'),
@@ -138,7 +140,7 @@ class MonClient implements Client {
         for (const feed of [...Object.values(this.feeds), this.logFeed]) feed.receive(message)
       },
     })
-    this.checkArguments = argumentCheck(this.session)
+    this.checkArguments = argumentCheck(this.session, (commands) => (this.described = commands))
   }
 
   /** Fetches the cluster's fsid from a monitor. */
@@ -161,7 +163,9 @@ class MonClient implements Client {
   private async sendCommand(prefix: string, args: CommandArguments, data: Buffer): Promise<MonReply> {
     const problem = await unwrapTask(() => this.checkArguments(prefix, args))
     if (problem !== undefined) return Promise.reject(new CommandError(prefix, -ERRNO.EINVAL, problem))
-    const reply = await unwrapTask(() => this.session.command({ ...args, prefix }, data))
+    const reply = await unwrapTask(() =>
+      this.session.command({ ...args, prefix }, data, 'MMonCommand', this.described),
+    )
     return reply.code < 0 ? Promise.reject(new CommandError(prefix, reply.code, reply.text)) : reply
   }
 

@@ -43,13 +43,18 @@ const problemOf = (all: ArgumentsByPrefix, prefix: string, args: object): string
  * Returns the check for one session. It resolves with what is wrong with the arguments, if anything, and in the order of its calls.
  * Errors: why the descriptions could not be fetched.
  */
-export const argumentCheck = (session: MonSession) => {
+export const argumentCheck = (
+  session: MonSession,
+  onFetched: (commands: readonly DescribedCommand[]) => void,
+) => {
   let known: ArgumentsByPrefix = new Map()
   let fetching: Promise<E.Either<string, unknown>> | undefined
   const fetch = async (): Promise<E.Either<string, unknown>> => {
     const commands = await fetchCommands(session)
     fetching = undefined
-    if (E.isRight(commands)) known = argumentsByPrefix(commands.right)
+    if (E.isLeft(commands)) return commands
+    known = argumentsByPrefix(commands.right)
+    onFetched(commands.right)
     return commands
   }
   return async (prefix: string, args: object): Promise<E.Either<string, string | undefined>> => {

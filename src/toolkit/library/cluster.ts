@@ -215,7 +215,10 @@ class RunningCluster implements Cluster {
 
   readonly resetS3 = (): Promise<void> =>
     unwrapTask(async () =>
-      (await import('../launch/gateway/gateway-buckets.ts')).resetS3(this.parts.launcher.served),
+      (await import('../launch/gateway/gateway-buckets.ts')).resetS3(
+        this.parts.launcher.served,
+        this.parts.group.isRunning('rgw'),
+      ),
     )
 
   readonly partition = async (...given: readonly (readonly string[])[]): Promise<void> => {

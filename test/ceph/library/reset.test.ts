@@ -1,7 +1,9 @@
 /** `reset`, `status` and `env`: what a failed test may leave is shown, and is gone after a reset. */
 import assert from 'node:assert/strict'
 import { execFile, execFileSync } from 'node:child_process'
+import { once } from 'node:events'
 import { appendFileSync, existsSync, mkdtempDisposableSync, statSync } from 'node:fs'
+import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
@@ -169,6 +171,21 @@ describe('the reset of a cluster', () => {
     await cluster.reset()
   })
 
+  it('sends nothing to another program that has got the port of its gateway', async () => {
+    await cluster.kill('rgw')
+    let connections = 0
+    const other = createServer((socket) => socket.end(String(connections++)))
+    await once(other.listen(Number(new URL(cluster.s3().endpoint).port), '127.0.0.1'), 'listening')
+    try {
+      await assert.rejects(run(cluster, 'bin/monclave', 'reset-s3'), /rgw is not running/)
+      await assert.rejects(cluster.reset(), /gateway's port \d+ is not available/)
+      assert.equal(connections, 0)
+    } finally {
+      other.close()
+    }
+    await cluster.reset()
+  })
+
   it('takes a bucket in the region of its variables', async () => {
     const CreateBucketConfiguration = { LocationConstraint: cluster.env['AWS_REGION'] as 'EU' }
     await s3.createBucket({ Bucket: 'regional', CreateBucketConfiguration })
@@ -278,6 +295,9 @@ describe('a cluster with Ceph’s own monitor', () => {
     )
     assert.equal(statSync(join(dirname(cluster.conf), 'mon.a')).mode & 0o777, 0o700)
     await run(cluster, 'rados', '-p', 'p', 'put', 'object', '/etc/passwd')
+    // These, and the commands that undo them, have whole numbers where Ceph expects a fraction.
+    await cluster.command('osd reweight', { id: 0, weight: 0 })
+    await cluster.command('osd crush reweight', { name: 'osd.0', weight: 0 })
     await cluster.kill('a')
     await cluster.reset()
     assert.equal(await run(cluster, 'rados', '-p', 'p', 'ls'), '')

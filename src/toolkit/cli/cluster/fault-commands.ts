@@ -69,7 +69,7 @@ export const faultCommands = (finish: (code: number) => void, writeError: (text:
       new Command('reset-s3').description(
         'only delete all buckets with their objects, and create those of --rgw-bucket again',
       ),
-      resetS3,
+      (cluster) => resetS3(cluster, cluster.daemons['rgw'] !== 'stopped'),
       DESTRUCTIVE,
     ),
   ]

@@ -30,7 +30,7 @@ const SYSTEM_PYTHON = '/usr/bin/python3'
 /**
  * Ceph has no program that uses CephFS without a mount, and one process with its bindings starts sooner than several of `rados` and `rbd`.
  * The arguments are the configuration, and then pairs of an interface and a place. The caches are off, so that the OSDs see each read.
- * Validating a pool for RBD would change it for good, and an MDS would purge the file's object only later.
+ * Validating a pool for RBD would change it for good, and an MDS would purge the file's object only later. A test may have another uid.
  */
 const SCRIPT = `
 import os, sys, threading, rados
@@ -60,7 +60,7 @@ def CephFS(name):
     fs.close(file); fs.unlink(NAME); fs.shutdown()
 threading.Timer(${WAIT_SECONDS}, fail, ['no reply within ${WAIT_SECONDS} s']).start()
 try:
-    cluster = rados.Rados(conffile=sys.argv[1], conf=dict.fromkeys(['rbd_cache', 'rbd_validate_pool', 'client_oc'], 'false'))
+    cluster = rados.Rados(conffile=sys.argv[1], conf=dict.fromkeys(['rbd_cache', 'rbd_validate_pool', 'client_oc', 'client_permissions'], 'false'))
     cluster.connect()
     for interface, place in zip(sys.argv[2::2], sys.argv[3::2]):
         doing = f'{interface} in {place}'

@@ -26,7 +26,9 @@ export const createBuckets = async (access: GatewayAccess, names: readonly strin
 }
 
 /** Replaces the buckets, and frees their space: the gateway's collector would keep all but the first 4 MiB of each object for two hours. */
-export const resetS3 = (cluster: ServedCluster): Outcome => {
+export const resetS3 = async (cluster: ServedCluster, isRunning: boolean): Outcome => {
+  // Another gateway may have its port.
+  if (cluster.gateway !== undefined && !isRunning) return E.left('rgw is not running; start it first')
   const fetched = join(toolsDirectory(cluster), 'radosgw-admin')
   const program = existsSync(fetched) ? fetched : 'radosgw-admin'
   return replaceBuckets(cluster, () =>

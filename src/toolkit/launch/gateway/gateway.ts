@@ -240,7 +240,11 @@ export const startGateway = async (
     name: 'rgw',
     log,
     start: () => startProgram(programs, command, log, { ...place, secretOptions }),
-    beforeRestart: () => dropWatches(cluster),
+    // Another gateway at that port would reply in its place, and that of a copy accepts the same keys.
+    beforeRestart: async () => {
+      const problem = await checkPortsFree([portOf(access)])
+      return problem === undefined ? dropWatches(cluster) : E.left(`the S3 gateway's ${problem}`)
+    },
   })
   const results = await Promise.all([
     // No request before the key is saved, so that the gateway does not cache the user without it.

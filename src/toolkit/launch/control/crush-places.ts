@@ -14,8 +14,12 @@ const Named = t.type({ id: t.number, name: t.string, type_name: t.string })
 const Bucket = t.intersection([Named, t.type({ items: t.array(t.type({ id: t.number, weight: t.number })) })])
 type Bucket = t.TypeOf<typeof Bucket>
 
+const Class = t.union([t.string, t.undefined])
+const Dump = t.type({ devices: t.array(t.type({ id: t.number, class: Class })), buckets: t.array(Bucket) })
+type Dump = t.TypeOf<typeof Dump>
+
 /** `buckets` lead from the OSD to the root. */
-const Place = t.type({ osd: t.number, weight: t.number, buckets: t.readonlyArray(Named) })
+const Place = t.type({ osd: t.number, weight: t.number, class: Class, buckets: t.readonlyArray(Named) })
 type Place = t.TypeOf<typeof Place>
 
 const readPlaces = (cluster: ClusterFiles): E.Either<string, readonly Place[]> =>
@@ -25,14 +29,15 @@ const readPlaces = (cluster: ClusterFiles): E.Either<string, readonly Place[]> =
   )
 
 /** Without the shadow buckets of device classes. */
-const readBuckets = async ({ directory }: ClusterFiles): Promise<E.Either<string, readonly Bucket[]>> =>
-  E.flatMap(await runQuorumCommand(directory, ['osd', 'crush', 'dump'], { format: 'json' }), (text) =>
-    E.fromNullable('the reply to osd crush dump cannot be decoded')(
-      decodeJson(t.type({ buckets: t.array(Bucket) }), text)?.buckets.filter(
-        ({ name }) => !name.includes('~'),
-      ),
-    ),
-  )
+const readCrush = async ({ directory }: ClusterFiles): Promise<E.Either<string, Dump>> =>
+  E.flatMap(await runQuorumCommand(directory, ['osd', 'crush', 'dump'], { format: 'json' }), (text) => {
+    const dump = decodeJson(Dump, text)
+    return dump === undefined
+      ? E.left('the reply to osd crush dump cannot be decoded')
+      : E.right({ ...dump, buckets: dump.buckets.filter(({ name }) => !name.includes('~')) })
+  })
+
+const classOf = ({ devices }: Dump, osd: number) => devices.find(({ id }) => id === osd)?.class
 
 const itemOf = (bucket: Bucket | undefined, item: number | undefined) =>
   bucket?.items.find(({ id }) => id === item)
@@ -50,13 +55,13 @@ export const rememberPlaces = async (cluster: ClusterFiles): Promise<E.Either<st
     .flatMap(({ kind, id }) => (kind === 'osd' ? Number(id) : []))
     .filter((id) => !known.right.some(({ osd }) => osd === id))
   if (osds.length === 0) return known
-  return E.flatMap(await readBuckets(cluster), (all) => {
+  return E.flatMap(await readCrush(cluster), (crush) => {
     const places = osds.flatMap((osd): readonly Place[] => {
-      const buckets = ancestorsOf(all, osd)
+      const buckets = ancestorsOf(crush.buckets, osd)
       const weight = itemOf(buckets[0], osd)?.weight ?? 0
-      return weight === 0 ? [] : [{ osd, weight, buckets }]
+      return weight === 0 ? [] : [{ osd, weight, class: classOf(crush, osd), buckets }]
     })
-    const fields = ['osd', 'weight', 'buckets', ...Object.keys(Named.props)]
+    const fields = ['osd', 'weight', 'class', 'buckets', ...Object.keys(Named.props)]
     return addToList(
       cluster,
       'places',
@@ -65,7 +70,8 @@ export const rememberPlaces = async (cluster: ClusterFiles): Promise<E.Either<st
   })
 }
 
-const faultOf = (all: readonly Bucket[], { osd, weight, buckets }: Place): readonly MapFault[] => {
+const faultOf = (crush: Dump, { osd, weight, class: first, buckets }: Place): readonly MapFault[] => {
+  const all = crush.buckets
   const found = buckets.map(({ name }) => all.find((bucket) => bucket.name === name))
   const isLinked = found.slice(1).every((parent, i) => itemOf(parent, found[i]?.id) !== undefined)
   if (isLinked && itemOf(found[0], osd)?.weight === weight) return []
@@ -83,6 +89,10 @@ const faultOf = (all: readonly Bucket[], { osd, weight, buckets }: Place): reado
       ...locationFrom(0),
     ],
     ...buckets.slice(0, -1).map(({ name }, i) => ['move', name, ...locationFrom(i + 1)]),
+    // An OSD that is removed from the map loses its class.
+    ...(first === undefined || classOf(crush, osd) !== undefined
+      ? []
+      : [['set-device-class', first, `osd.${osd}`]]),
   ]
   const undo = commands.map((words) => ['osd', 'crush', ...words])
   return [{ text: `osd.${osd} has another place or weight in the CRUSH map`, undo }]
@@ -92,6 +102,8 @@ const faultOf = (all: readonly Bucket[], { osd, weight, buckets }: Place): reado
 export const placeFaults = async (cluster: ClusterFiles): Promise<E.Either<string, readonly MapFault[]>> => {
   const places = readPlaces(cluster)
   if (E.isLeft(places)) return places
-  const buckets = places.right.length === 0 ? E.right([]) : await readBuckets(cluster)
-  return E.map((all: readonly Bucket[]) => places.right.flatMap((place) => faultOf(all, place)))(buckets)
+  if (places.right.length === 0) return E.right([])
+  return E.map((crush: Dump) => places.right.flatMap((place) => faultOf(crush, place)))(
+    await readCrush(cluster),
+  )
 }

@@ -111,7 +111,13 @@ const readEvents = async (signal: AbortSignal): Promise<string> => {
   for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
     const events = (rest + chunk.value).split('\n\n')
     rest = events.pop() ?? ''
-    events.forEach(onEvent)
+    for (const event of events)
+      try {
+        onEvent(event)
+      } catch (error) {
+        // An error of the page must not look like a silent monitor.
+        reportError(error)
+      }
   }
   return SILENT
 }
@@ -121,10 +127,7 @@ const connect = (): void => {
   const { signal } = (connection = new AbortController())
   expectView()
   void readEvents(signal)
-    .catch((error: unknown) => {
-      if (!signal.aborted) console.warn(error)
-      return SILENT
-    })
+    .catch(() => SILENT)
     .then((problem) => signal.aborted || retryLater(problem))
 }
 

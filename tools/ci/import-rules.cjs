@@ -28,6 +28,7 @@ const BUNDLED = [
   '@aws-sdk/credential-provider-ini',
   '@aws-sdk/lib-storage',
   '@aws-sdk/nested-clients',
+  '@noble/hashes',
   '@prometheus-io/client',
   '@smithy/core',
   '@smithy/node-http-handler',

@@ -1,19 +1,20 @@
-/** Computes a cache key for TLC's results on a model. The key depends on the model's modules, configuration and constants. */
+/**
+ * Computes a cache key for TLC's results on a model. The key depends on the model's modules, configuration and constants,
+ * but not on their comments.
+ */
 import { createHash } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
+import { codeOf, namedModules } from './tla-code.ts'
 
 /** Reads a module and, recursively, the modules in the same directory that it extends or instantiates. */
 const readModuleTexts = async (file: string): Promise<readonly string[]> => {
   // A missing file is a standard module, which is built into TLC.
   if (!existsSync(file)) return []
-  const text = await readFile(file, 'utf8')
-  const names = [...text.matchAll(/^EXTENDS (.*)$|\bINSTANCE (\w+)/gm)].flatMap(([, list, instance]) =>
-    (list ?? instance ?? '').split(/, */),
-  )
+  const text = codeOf(await readFile(file, 'utf8'))
   const dependencies = await Promise.all(
-    names.map((name) => readModuleTexts(join(dirname(file), `${name}.tla`))),
+    namedModules(text).map((name) => readModuleTexts(join(dirname(file), `${name}.tla`))),
   )
   return [text, ...dependencies.flat()]
 }
@@ -27,7 +28,7 @@ export const modelHash = async (
   const read = (file: string): Promise<string> => readFile(file, 'utf8')
   const texts = [
     // `runTlc` never checks for deadlocks, so this line does not affect its results.
-    (await read(module.replace(/tla$/, 'cfg'))).replace('CHECK_DEADLOCK FALSE\n', ''),
+    codeOf(await read(module.replace(/tla$/, 'cfg'))).replace('CHECK_DEADLOCK FALSE\n', ''),
     ...(await readModuleTexts(module)),
     ...(await Promise.all(files.map(read))),
   ]

@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import type { Model } from '#conformance/tlc/manifest.ts'
+import { codeOf, namedModules, withoutComments } from '#conformance/tlc/tla-code.ts'
 
 /** The source text of each module, by its path relative to `spec/`. */
 export type Sources = ReadonlyMap<string, string>
@@ -36,10 +37,6 @@ export const PROOFS: Readonly<Record<string, { modules: readonly string[]; bugs:
   },
 }
 
-/** Keeps the columns, because they delimit TLA+'s bulleted lists. */
-const withoutComments = (text: string): string =>
-  text.replace(/\(\*[^]*?\*\)|\\\*.*/g, (comment) => comment.replace(/./g, ' '))
-
 /** The modules of `spec/proof/` except TLC's models. */
 const proofModules = (): readonly string[] =>
   readdirSync(import.meta.dirname)
@@ -53,10 +50,7 @@ export const readSources = (modules = proofModules()): Sources => {
     const path = [`proof/${name}.tla`, `${name}.tla`].find((file) => existsSync(join(SPEC, file)))
     if (path === undefined || sources.has(path)) return
     const text = readFileSync(join(SPEC, path), 'utf8')
-    for (const [, list, instance] of withoutComments(text).matchAll(
-      /\bEXTENDS\s+(\w+(?:\s*,\s*\w+)*)|\bINSTANCE\s+(\w+)/g,
-    ))
-      for (const other of (list ?? instance ?? '').split(',')) add(other.trim())
+    namedModules(text).forEach(add)
     sources.set(path, text)
   }
   modules.forEach(add)
@@ -66,7 +60,7 @@ export const readSources = (modules = proofModules()): Sources => {
 export const hasTheorems = (text: string): boolean =>
   /\b(THEOREM|LEMMA|COROLLARY|PROPOSITION)\b/.test(withoutComments(text))
 
-/** Lists a module's axioms, OMITTED proofs, and assumptions outside ASSUMPTIONS. `tlapm --strict` finds steps that have no proof. */
+/** Lists a module's axioms, OMITTED proofs, pragmas, and assumptions outside ASSUMPTIONS. `tlapm --strict` finds steps that have no proof. */
 export const findUnproved = (text: string): readonly string[] => {
   const code = withoutComments(text)
   const count = (pattern: RegExp): number => code.match(pattern)?.length ?? 0
@@ -75,13 +69,14 @@ export const findUnproved = (text: string): readonly string[] => {
   const hasUnnamed = count(/\bASSUME\b/g) > assumptionNames.length + count(/\bPROVE\b/g)
   return [
     ...(code.match(/\b(OMITTED|AXIOM|ASSUMPTION)\b/g) ?? []),
+    ...(code.match(/\(\*\{[^]*?\}\*\)/g) ?? []),
     ...assumptionNames.filter((name) => !ASSUMPTIONS.includes(name)).map((name) => `the assumption ${name}`),
     ...(hasUnnamed ? ['an assumption without a name'] : []),
   ]
 }
 
 const hashOf = (text: string): string =>
-  createHash('sha256').update(withoutComments(text).replace(/\s*\n/g, '\n')).digest('hex')
+  createHash('sha256').update(codeOf(text)).digest('hex')
 
 /** A comment or an empty line changes no hash, so it needs no new run of the prover. */
 export const hashesOf = (sources: Sources): Readonly<Record<string, string>> =>

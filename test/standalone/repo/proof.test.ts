@@ -47,6 +47,7 @@ describe('the proofs', () => {
     for (const [text, found] of [
       ['LEMMA L == FALSE PROOF OMITTED', ['OMITTED']],
       ['AXIOM A == FALSE', ['AXIOM']],
+      ['THEOREM FALSE (*{ suppress }*) OBVIOUS', ['(*{ suppress }*)']],
       ['ASSUMPTION FALSE', ['ASSUMPTION']],
       ['ASSUME Handy == FALSE', ['the assumption Handy']],
       ['ASSUME FALSE\nLEMMA L == ASSUME NEW x PROVE x = x OBVIOUS', ['an assumption without a name']],

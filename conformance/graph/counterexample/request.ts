@@ -4,6 +4,7 @@
  * quorum leads.
  */
 import assert from 'node:assert/strict'
+import { expectDefined } from '#base/assert.ts'
 import { ERRNO } from '#ceph/errno.ts'
 import {
   asBool,
@@ -36,7 +37,9 @@ export const REQUEST: Adapter = {
   parameters: (action, before, after) => {
     const [old, mons] = [monsOf(before).map(asRecord), monsOf(after).map(asRecord)]
     const listOf = (monitors: typeof mons, rank: number, field: string) =>
-      asItems(monitors[rank]?.get(field)).map(formatValue)
+      asItems(monitors[rank]?.get(field)).map((item) =>
+        formatValue(field === 'pending' ? expectDefined(asRecord(item).get('request'), 'a request') : item),
+      )
     if (action === 'Elect')
       return RANKS.filter((rank) => asInt(mons[rank]?.get('epoch')) === asInt(after.get('epoch')))
     if (action === 'Restart')

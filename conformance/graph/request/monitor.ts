@@ -11,7 +11,6 @@ import type { Peer } from '#ceph/message/connection.ts'
 import type { PaxosState } from '#consensus/paxos/state.ts'
 import { dispatch } from '#monitor/client/request/dispatch.ts'
 import { forwardToLeader, resendRouted } from '#monitor/client/request/forward.ts'
-import { extractRequests } from '#monitor/client/request/in-progress.ts'
 import { RequestTable } from '#monitor/client/request/request-table.ts'
 import { loadReplies } from '#monitor/commit/reply-cache.ts'
 import { MONITOR_LIMITS } from '#monitor/core/limits.ts'
@@ -22,6 +21,16 @@ import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 import { arrival, happens, type Outcome } from '../handlers.ts'
 import { LeaderCode, PEER_RANK } from '../leader.ts'
 import type { RequestModel } from './graph.ts'
+
+/** `Write` in the specification. */
+export type Write = Readonly<Record<'request', string> & Record<'read', readonly string[]>>
+
+interface Handled {
+  readonly replied?: MonitorState
+  /** What the reply shows, unless it was evicted. */
+  readonly read?: readonly string[]
+  readonly prepared?: MonitorState
+}
 
 const TID = 1n
 const FIRST_CLIENT_CONNECTION = 1000
@@ -112,8 +121,25 @@ export class RequestCode extends LeaderCode {
     return [...routed.values()].map(({ request }) => this.nameOf(request))
   }
 
-  pendingAt({ afterCommit }: MonitorState): readonly string[] {
-    return extractRequests(fifoItems(afterCommit)).map(this.nameOf)
+  /** With two requests, the text of the reply shows all that one has read: whether the other has removed the entity. */
+  private readBy(name: string, text: string): readonly string[] {
+    return this.model.bounds.Conflicting && text !== 'updated'
+      ? this.model.requests.filter((other) => other !== name)
+      : []
+  }
+
+  pendingAt({ afterCommit }: MonitorState): readonly Write[] {
+    return [...fifoItems(afterCommit)].flatMap((effect) => {
+      if (effect._tag !== 'CommandReply') return []
+      const request = this.nameOf(effect.request)
+      return { request, read: this.readBy(request, effect.reply.text) }
+    })
+  }
+
+  private repliedWith(state: MonitorState, name: string, { sent }: Outcome): Handled {
+    const [ack] = sent.flatMap(({ message }) => (message._tag === 'MMonCommandAck' ? message : []))
+    const { result, text } = expectDefined(ack, 'a reply')
+    return { replied: state, ...(result !== -ERRNO.ESTALE && { read: this.readBy(name, text) }) }
   }
 
   /** A peon that has accepted a value, and so has no lease, must forward the request, unless it knows the reply. */
@@ -139,10 +165,10 @@ export class RequestCode extends LeaderCode {
     state: MonitorState,
     mode: PaxosState['mode'],
     name: string,
-  ): { readonly replied?: MonitorState; readonly isEvicted?: boolean; readonly prepared?: MonitorState } {
+  ): Handled {
     const outcome = this.run(this.inRole(state, mode), (turn) => dispatch(turn, this.requestAt(state, name)))
     return hasReply(outcome)
-      ? { replied: this.release(state, name), isEvicted: hasError(outcome) }
+      ? this.repliedWith(this.release(state, name), name, outcome)
       : this.ifPrepared(state, outcome)
   }
 
@@ -152,7 +178,7 @@ export class RequestCode extends LeaderCode {
     leader: MonitorState,
     mode: PaxosState['mode'],
     name: string,
-  ): ReturnType<RequestCode['handle']> {
+  ): Handled {
     const { state, sent } = this.run(this.inRole(peon, 'peon.active'), resendRouted)
     const forward = expectDefined(sent[this.heldBy(peon).indexOf(name)], 'a forwarded request')
     const outcome = this.run(this.inRole(leader, mode), happens(arrival(this.peerConnection, forward)))
@@ -160,10 +186,10 @@ export class RequestCode extends LeaderCode {
     if (route === undefined) return this.ifPrepared(leader, outcome)
     const routed = this.run(state, happens(arrival(this.peerConnection, route)))
     invariant(hasReply(routed), 'the peon does not pass the reply on')
-    return { replied: routed.state, isEvicted: hasError(routed) }
+    return this.repliedWith(routed.state, name, routed)
   }
 
-  private ifPrepared(before: MonitorState, { state }: Outcome): { readonly prepared?: MonitorState } {
+  private ifPrepared(before: MonitorState, { state }: Outcome): Handled {
     return this.pendingAt(state).length > this.pendingAt(before).length ? { prepared: state } : {}
   }
 
@@ -174,6 +200,3 @@ export class RequestCode extends LeaderCode {
 
 const hasReply = ({ sent }: Outcome): boolean =>
   sent.some(({ message, tid }) => message._tag === 'MMonCommandAck' && tid === TID)
-
-const hasError = ({ sent }: Outcome): boolean =>
-  sent.some(({ message }) => message._tag === 'MMonCommandAck' && message.result === -ERRNO.ESTALE)

@@ -5,12 +5,12 @@
 import { expectDefined } from '#base/assert.ts'
 import type { MonitorState } from '#monitor/core/state.ts'
 import type { Code } from '../first-difference.ts'
-import { plainText, variablesText } from '../plain.ts'
+import { type Plain, plainText, variablesText } from '../plain.ts'
 import type { RequestModel } from './graph.ts'
-import { RequestCode } from './monitor.ts'
+import { RequestCode, type Write } from './monitor.ts'
 
 interface Value {
-  readonly requests: readonly string[]
+  readonly writes: readonly Write[]
   readonly bytes: Buffer
 }
 
@@ -28,13 +28,13 @@ interface RequestWorld {
   readonly mon: readonly Monitor[]
   readonly epoch: number
   readonly sends: Readonly<Record<string, number>>
-  readonly replies: Readonly<Record<string, readonly number[]>>
+  readonly replies: Readonly<Record<string, readonly Plain[]>>
   readonly restarts: number
 }
 
 type Move = readonly [{ readonly action: string }, RequestWorld]
 
-const EVICTED = 0
+const EVICTED = { version: 0, read: [] }
 const NO_TERM = { epoch: 0, leads: false, quorum: [], own: 0 }
 
 const withMonitor = (world: RequestWorld, at: number, fields: Partial<Monitor>): RequestWorld => ({
@@ -43,7 +43,7 @@ const withMonitor = (world: RequestWorld, at: number, fields: Partial<Monitor>):
 })
 
 const acceptedText = ({ accepted }: Monitor): string =>
-  plainText({ epoch: accepted?.epoch ?? 0, value: accepted?.value.requests ?? [] })
+  plainText({ epoch: accepted?.epoch ?? 0, value: accepted?.value.writes ?? [] })
 
 export const requestCode = (model: RequestModel): Code<RequestWorld> => {
   const { MaxSends, MaxVersion, MaxEpoch, MaxRestarts } = model.bounds
@@ -67,13 +67,13 @@ export const requestCode = (model: RequestModel): Code<RequestWorld> => {
     const isOwnLeader = leader.leads && leader.quorum.includes(p) && leader.epoch === peon.epoch
     if (!isOwnLeader && (l !== p || peon.epoch === 0)) return
     const mode = !leader.leads ? 'peon.active' : leader.accepted ? 'leader.updating' : 'leader.active'
-    const { replied, isEvicted, prepared } =
+    const { replied, read, prepared } =
       l === p ? code.handle(peon.state, mode, name) : code.forward(peon.state, leader.state, mode, name)
     if (prepared !== undefined) yield [{ action: 'Prepare' }, withMonitor(world, l, { state: prepared })]
     if (replied === undefined) return
-    const version =
-      isEvicted === true ? EVICTED : 1 + world.log.findIndex(({ requests }) => requests.includes(name))
-    const replies = { ...world.replies, [name]: [...(world.replies[name] ?? []), version] }
+    const version = 1 + world.log.findIndex(({ writes }) => writes.some(({ request }) => request === name))
+    const reply = read === undefined ? EVICTED : { version, read }
+    const replies = { ...world.replies, [name]: [...(world.replies[name] ?? []), reply] }
     yield [{ action: 'Reply' }, withMonitor({ ...world, replies }, p, { state: replied })]
   }
 
@@ -89,12 +89,12 @@ export const requestCode = (model: RequestModel): Code<RequestWorld> => {
 
   function* leaderMoves(world: RequestWorld, l: number, leader: Monitor): Generator<Move> {
     const { accepted, epoch } = leader
-    const [version, requests] = [versionOf(leader), code.pendingAt(leader.state)]
-    if (accepted === undefined && requests.length > 0 && version < MaxVersion) {
+    const [version, writes] = [versionOf(leader), code.pendingAt(leader.state)]
+    if (accepted === undefined && writes.length > 0 && version < MaxVersion) {
       const [state, bytes] = code.propose(leader.state)
       yield [
         { action: 'Propose' },
-        withMonitor(world, l, { state, accepted: { epoch, value: { requests, bytes } } }),
+        withMonitor(world, l, { state, accepted: { epoch, value: { writes, bytes } } }),
       ]
     }
     const members = [...world.mon.entries()].filter(([p]) => leader.quorum.includes(p))
@@ -164,12 +164,12 @@ export const requestCode = (model: RequestModel): Code<RequestWorld> => {
     textOf: ({ log, epoch, sends, replies, restarts, ...world }) =>
       variablesText({
         ...{ epoch, sends, restarts },
-        log: log.map(({ requests }) => requests),
+        log: log.map(({ writes }) => writes),
         mon: Object.fromEntries(
           world.mon.map((monitor, at) => [model.monitors[at] ?? '', monitorText(monitor)]),
         ),
         replies: Object.fromEntries(
-          Object.entries(replies).map(([name, versions]) => [name, new Set(versions)]),
+          Object.entries(replies).map(([name, received]) => [name, new Set(received)]),
         ),
       }),
   }

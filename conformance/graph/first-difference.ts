@@ -37,6 +37,8 @@ const FRAMES_SHOWN_MAX = 4
 /** The number of states that the walks visit in each model, and the length at which a walk ends. */
 const WALKED_STATES = 1000
 const WALK_STEPS_MAX = 200
+/** Each run of CI has another one. */
+const WALK_SEED = Number(process.env['WALK_SEED'] ?? 1)
 
 const pathTo = (text: string, predecessors: Predecessors): Path => {
   const steps: Step[] = []
@@ -147,11 +149,17 @@ export const differenceOnWalks = <World>(
   spec: TextGraph,
   module?: Specification,
 ): string | undefined => {
-  const random = new Random(1)
+  const random = new Random(WALK_SEED)
   const initial = [code.textOf(code.initial), code.initial] as const
   let [state, steps]: [readonly [string, World], readonly Step[]] = [initial, []]
   for (let count = 0; count < WALKED_STATES; count++) {
-    const moves = agreedMoves(code, spec, state, () => ({ title: 'A random walk', steps }), module)
+    const moves = agreedMoves(
+      code,
+      spec,
+      state,
+      () => ({ title: `A random walk (WALK_SEED=${WALK_SEED})`, steps }),
+      module,
+    )
     if (typeof moves === 'string') return moves
     if (moves.length === 0 || steps.length === WALK_STEPS_MAX) {
       ;[state, steps] = [initial, []]

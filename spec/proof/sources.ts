@@ -75,8 +75,7 @@ export const findUnproved = (text: string): readonly string[] => {
   ]
 }
 
-const hashOf = (text: string): string =>
-  createHash('sha256').update(codeOf(text)).digest('hex')
+const hashOf = (text: string): string => createHash('sha256').update(codeOf(text)).digest('hex')
 
 /** A comment or an empty line changes no hash, so it needs no new run of the prover. */
 export const hashesOf = (sources: Sources): Readonly<Record<string, string>> =>

@@ -4,6 +4,7 @@ import { expectDefined } from '#base/assert.ts'
 import { rank as toRank } from '#base/brand.ts'
 import { printAddr, printAddrvec, sameAddrvec } from '#ceph/codec/type/entity-addr.ts'
 import { addrsOf } from '../harness/simulated/simulated-peer.ts'
+import { type DiskFailure, failDisk } from './disk-failure.ts'
 import type { FaultRun } from './fault-run.ts'
 import { drawTrial, endure } from './lasting-fault.ts'
 import { loseAll, loseMajority } from './operator.ts'
@@ -192,7 +193,17 @@ const OF_LEASES = {
   },
 } satisfies Record<string, Fault>
 
+const failingDisk =
+  (how: DiskFailure['how']): Fault =>
+  async (run, victim) => {
+    run.endFaults()
+    await run.untilWhole()
+    await failDisk(run, victim, { how, goodWrites: run.random.below(6), isElecting: run.random.chance(0.3) })
+  }
+
 const OF_DISKS = {
+  fullDisk: failingDisk('isFull'),
+  failingSyncs: failingDisk('failsSyncs'),
   lasting: async (run) => {
     run.endFaults()
     await run.untilWhole(() => run.members.every(({ state }) => state.peers.roundsLeft === 0))

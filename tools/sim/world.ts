@@ -54,6 +54,7 @@ export const WORLD_KINDS = [
   'lasting',
   'procedures',
   'second',
+  'disk',
 ] as const
 export type WorldKind = (typeof WORLD_KINDS)[number]
 
@@ -375,6 +376,12 @@ const focused = (
         hasManager: true,
         requests: 1,
         roundsShare: 0.6,
+      }
+    case 'disk':
+      return {
+        simulation: { size, seed },
+        faults: ['fullDisk', 'fullDisk', 'failingSyncs', 'failingSyncs', 'crash', 'powerFailure'],
+        requests: 2,
       }
     case 'move':
       return {

@@ -161,11 +161,7 @@ export class RequestCode extends LeaderCode {
   }
 
   /** A monitor handles a request of its own client. Returns its state if it has replied or prepared the request. */
-  handle(
-    state: MonitorState,
-    mode: PaxosState['mode'],
-    name: string,
-  ): Handled {
+  handle(state: MonitorState, mode: PaxosState['mode'], name: string): Handled {
     const outcome = this.run(this.inRole(state, mode), (turn) => dispatch(turn, this.requestAt(state, name)))
     return hasReply(outcome)
       ? this.repliedWith(this.release(state, name), name, outcome)
@@ -173,12 +169,7 @@ export class RequestCode extends LeaderCode {
   }
 
   /** A peon forwards its requests again, and its leader handles one. Returns the peon after a reply, or the leader after a preparation. */
-  forward(
-    peon: MonitorState,
-    leader: MonitorState,
-    mode: PaxosState['mode'],
-    name: string,
-  ): Handled {
+  forward(peon: MonitorState, leader: MonitorState, mode: PaxosState['mode'], name: string): Handled {
     const { state, sent } = this.run(this.inRole(peon, 'peon.active'), resendRouted)
     const forward = expectDefined(sent[this.heldBy(peon).indexOf(name)], 'a forwarded request')
     const outcome = this.run(this.inRole(leader, mode), happens(arrival(this.peerConnection, forward)))

@@ -1,6 +1,7 @@
 /**
  * A monitor whose network fails and works again. TCP retransmits a lost packet with exponential backoff, and would notice late
- * that the network works.
+ * that the network works. Here it retransmits only after two minutes, so a monitor that is back earlier has connected anew, however
+ * busy the machine is. `make sweep` checks how soon it does that.
  */
 import assert from 'node:assert/strict'
 import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process'
@@ -13,10 +14,10 @@ import { leaderOfAll, wholeQuorum } from '#tools/harness/real/mon-status.ts'
 
 const BIN = resolve(import.meta.dirname, '../../../bin')
 const NAMES = ['a', 'b', 'c']
-/** TCP would then be silent for another ten seconds. */
 const CUT_MS = 14_000
-const BACK_MS_MAX = 7000
-const START_MS_MAX = 20_000
+const RETRANSMIT_SECONDS = 120
+const BACK_MS_MAX = 80_000
+const START_MS_MAX = 120_000
 /** `unshare` with these options gives a program networks of its own, without privileges. */
 const ALONE = ['--map-root-user', '--net', '--mount']
 
@@ -55,8 +56,10 @@ describe('a network outage', () => {
     for (const name of NAMES) {
       const files = `-c ${directory}/ceph.conf --monmap ${directory}/monmap --keyring ${directory}/ceph.keyring`
       const own = `--mon-data ${directory}/mon.${name} --admin-socket ${adminSocket(name)} --log-file ${directory}/${name}.log`
+      const clusterLog = `--mon-cluster-log-file ${directory}/${name}.cluster.log`
+      command(`on ${name} ip route replace 10.9.0.0/24 dev eth0 rto_min ${RETRANSMIT_SECONDS}s || kill 0`)
       command(
-        `on ${name} ${BIN}/ceph-mon -f -i ${name} --monclave-mkfs ${files} ${own} > ${directory}/${name}.out 2>&1 &`,
+        `on ${name} ${BIN}/ceph-mon -f -i ${name} --monclave-mkfs ${files} ${own} ${clusterLog} > ${directory}/${name}.out 2>&1 &`,
       )
     }
     await wholeWithin(START_MS_MAX)
@@ -72,7 +75,7 @@ describe('a network outage', () => {
   })
 
   for (const victim of ['leader', 'follower'])
-    it(`keeps a ${victim} out of the quorum for hardly longer than it lasts`, async () => {
+    it(`keeps a ${victim} out of the quorum only while it lasts, not until TCP retransmits`, async () => {
       const leader = await wholeWithin(START_MS_MAX)
       const name = victim === 'leader' ? leader : NAMES.findLast((other) => other !== leader)
       assert(name !== undefined)

@@ -3,7 +3,10 @@ import { codeOf, namedModules } from '#conformance/tlc/tla-code.ts'
 
 describe('the code of a TLA+ module', () => {
   it('has no comments, also if they nest, and keeps the columns', () => {
-    assert.equal(codeOf('A (* b (* c *) d *) /\\ e \\* f\n\n(* g\n h *)\n  i'), `A${' '.repeat(19)}/\\ e\n  i`)
+    assert.equal(
+      codeOf('A (* b (* c *) d *) /\\ e \\* f\n\n(* g\n h *)\n  i'),
+      `A${' '.repeat(19)}/\\ e\n  i`,
+    )
     assert.equal(codeOf('A (* (* b *) /\\ c \\* *)\nd'), 'A\nd')
   })
 
@@ -13,6 +16,10 @@ describe('the code of a TLA+ module', () => {
   })
 
   it('names the modules of a list that spans lines, and none in a comment', () => {
-    assert.deepEqual(namedModules('EXTENDS A, \\* INSTANCE X\n  B\nC == INSTANCE D WITH e <- f'), ['A', 'B', 'D'])
+    assert.deepEqual(namedModules('EXTENDS A, \\* INSTANCE X\n  B\nC == INSTANCE D WITH e <- f'), [
+      'A',
+      'B',
+      'D',
+    ])
   })
 })

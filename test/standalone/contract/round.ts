@@ -28,6 +28,8 @@ export type Action =
   | { readonly _tag: 'Message'; readonly number: number; readonly peer: Peer; readonly message: Message }
   | { readonly _tag: 'Tick' }
 
+export type Command = Extract<Action, { _tag: 'Command' }>
+
 /**
  * What `action` may do in an earlier commit, before it runs again. An OSD that boots while its last process is up is first marked down.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_boot.

@@ -11,6 +11,7 @@ import { monCommands } from '#monitor/client/command/registry.ts'
 import type { Stamp } from '#monitor/core/event.ts'
 import type { MonitorState } from '#monitor/core/state.ts'
 import { parseSignature, type Signature } from '#service/command/command-signature.ts'
+import { SERVICE_ORDER, type ServiceName } from '#service/contract.ts'
 import { commandStep } from '#tools/differential/generate.ts'
 import { type Model, uuidOf } from '#tools/differential/step.ts'
 import type { Dice } from '#tools/differential/values.ts'
@@ -20,7 +21,7 @@ import { Random } from '#tools/harness/random.ts'
 import type { Process } from '#tools/harness/service/random/cluster.ts'
 import { MESSAGES, type Scene, type SentTag } from '#tools/harness/service/random/messages.ts'
 import { adminPeer } from '#tools/harness/simulated/simulated-peer.ts'
-import { type Action, labelOf, perform, unexplained } from './round.ts'
+import { type Action, type Command, labelOf, perform, unexplained } from './round.ts'
 
 /** A change of the monmap ends the quorum, and the other two change nothing that is compared. */
 const OTHER_SERVICES: ReadonlySet<string> = new Set(['monmap', 'logm', 'health'])
@@ -177,6 +178,28 @@ export class Search implements Scene {
     }
   }
 
+  /** A call of `signature` that shares no names with earlier ones on purpose. */
+  draw(signature: Signature, model: Model): Command {
+    this.names.clear()
+    return this.write(signature, model)
+  }
+
+  /** The state after `call`, if that changes `state`. The search stays where it is. */
+  changedBy(call: Command, state = this.monitor): MonitorState | undefined {
+    const { state: after } = perform(state, this.stamp, [call])
+    const isChanged = (name: ServiceName): boolean =>
+      name !== 'logm' && after.services[name].lastCommitted !== state.services[name].lastCommitted
+    return SERVICE_ORDER.some(isChanged) ? after : undefined
+  }
+
+  /** Like `round`, but the search stays where it is. */
+  trial(calls: readonly Command[]): string | undefined {
+    const { monitor } = this
+    const violation = this.round(calls.map(({ fields, input }) => this.command(fields, input)))
+    this.monitor = monitor
+    return violation
+  }
+
   /** Describes the round, unless it is linearizable. */
   round(actions: readonly Action[]): string | undefined {
     const { monitor, stamp } = this
@@ -218,7 +241,7 @@ export class Search implements Scene {
     return random.shuffled([this.write(first, model), ...Array.from({ length: ACTIONS - 1 }, other)])
   }
 
-  private write(signature: Signature, model: Model): Action {
+  private write(signature: Signature, model: Model): Command {
     const { input, ...fields } = commandStep(signature, this.dice, model)
     if (input !== 'crushmap')
       return this.command(fields, typeof input === 'string' ? Buffer.from(input) : undefined)
@@ -233,7 +256,7 @@ export class Search implements Scene {
     return this.command({ prefix: POOL_OP_PREFIX, op, pool, name, snapId: this.pickName([1, 2, 3]) })
   }
 
-  command(fields: Fields, input?: Buffer): Action {
+  command(fields: Fields, input?: Buffer): Command {
     return { _tag: 'Command', number: this.nextNumber(), fields, ...(input && { input }) }
   }
 
@@ -273,7 +296,7 @@ export class Search implements Scene {
     return reply.data
   }
 
-  private model(): Model {
+  model(): Model {
     const dump = (prefix: string): unknown => JSON.parse(this.read(prefix).toString())
     // The cast is safe: `Model` describes these three outputs.
     return { osdmap: dump('osd dump'), crush: dump('osd crush dump'), fsmap: dump('fs dump') } as Model

@@ -63,6 +63,7 @@ const WORLDS: Readonly<Record<WorldKind, Runs>> = {
   lasting: { seeds: 1, reaches: ['a monitor is left out', 'a better majority ends a quorum'] },
   second: { seeds: 1, reaches: ['a disk hangs'] },
   procedures: { seeds: 1, reaches: ['an injected monmap is stored'] },
+  disk: { seeds: 2, rounds: 10, reaches: [] },
   fork: { seeds: 2, reaches: ['a peer has other values', 'a peer has a foreign monmap'] },
 }
 

@@ -89,6 +89,33 @@ export class Session {
   }
 }
 
+/** A process on the clients' machine, with its messenger. */
+export const clientMachine = (
+  { loop, network, random }: MonitorEnvironment,
+  entityName: EntityName,
+  nonce: number,
+  authClientFor: () => AuthClient | undefined,
+  onEvent: (event: NetEvent) => void,
+): { readonly process: Process; readonly messenger: Messenger } => {
+  const process = new Process(loop, new SimulatedMachine(CLIENT_MACHINE, 1, loop.now))
+  const ignore = (): void => undefined
+  const messenger = new Messenger({
+    entityType: entityName.type,
+    num: entityName.type === ENTITY_TYPE.osd ? BigInt(entityName.id) : -1n,
+    addrs: [entityAddr('any', '127.0.0.9', 0, nonce)],
+    featuresSupported: FEATURES_16,
+    featuresRequired: () => 0n,
+    clock: process.clock,
+    scheduler: process.scheduler,
+    network: network.of(process, CLIENT_MACHINE),
+    random,
+    log: { debug: ignore, info: ignore, warn: ignore },
+    authClientFor,
+    onEvent,
+  })
+  return { process, messenger }
+}
+
 export class Client {
   readonly messenger: Messenger
   readonly process: Process
@@ -99,11 +126,16 @@ export class Client {
   private tid = 0n
 
   constructor(around: MonitorEnvironment, entityName: EntityName, key: CryptoKey, nonce: number) {
-    const { loop, network, random } = around
-    const process = new Process(loop, new SimulatedMachine(CLIENT_MACHINE, 1, loop.now))
-    const ignore = (): void => undefined
+    const { process, messenger } = clientMachine(
+      around,
+      entityName,
+      nonce,
+      () => this.login(),
+      (event) => this.receive(event),
+    )
     this.around = around
     this.process = process
+    this.messenger = messenger
     this.credentials = {
       entityName,
       key,
@@ -111,20 +143,6 @@ export class Client {
       oldTicket: undefined,
       wantedServices: ENTITY_TYPE.auth,
     }
-    this.messenger = new Messenger({
-      entityType: entityName.type,
-      num: entityName.type === ENTITY_TYPE.osd ? BigInt(entityName.id) : -1n,
-      addrs: [entityAddr('any', '127.0.0.9', 0, nonce)],
-      featuresSupported: FEATURES_16,
-      featuresRequired: () => 0n,
-      clock: process.clock,
-      scheduler: process.scheduler,
-      network: network.of(process, CLIENT_MACHINE),
-      random,
-      log: { debug: ignore, info: ignore, warn: ignore },
-      authClientFor: () => this.login(),
-      onEvent: (event) => this.receive(event),
-    })
   }
 
   newTid(): bigint {

@@ -100,12 +100,17 @@ export class SimulatedDatabase implements Database {
     () =>
       new Promise((resolve) => {
         const { disk, process, random } = this.around
-        if (disk.isFull)
+        const isGood = disk.goodWrites-- > 0
+        if (disk.isFull && !isGood)
           return void process.after(1, () => resolve(E.left(new Error('No space left on device'))))
         const ops = batch.map(opOf)
         const finish = (syncedMs: number): void => {
           if (sync && syncedMs < disk.syncMs)
             return void process.after(POLL_MS, () => finish(syncedMs + POLL_MS))
+          if (sync && disk.failsSyncs && !isGood) {
+            disk.complete(false)
+            return void resolve(E.left(new Error('Input/output error')))
+          }
           disk.complete(sync)
           for (const op of ops) this.remember(op)
           resolve(DONE)

@@ -14,6 +14,10 @@ export class Disk {
   syncMs = 0
   /** Every write fails. */
   isFull = false
+  /** Every fsync fails, after its write has reached the system's cache. */
+  failsSyncs = false
+  /** So many writes still succeed. */
+  goodWrites = 0
   /** The store as it survives any crash. */
   synced: StoreView
   /** The store after all completed writes. */

@@ -138,6 +138,13 @@ describe('the reset of a cluster', () => {
     await put()
   })
 
+  it('starts an OSD that osd stop is about to end', async () => {
+    cluster.pause('osd.0')
+    await cluster.command('osd stop', { ids: ['0'] })
+    await cluster.reset()
+    await cluster.waitClean(0)
+  })
+
   it('lets the main user of S3 work again, even if it was removed, and keeps its other keys', async () => {
     const admin = (line: string) => run(cluster, 'radosgw-admin', ...line.split(' '), '--uid', 'test')
     await admin('key create --access-key other --gen-secret')

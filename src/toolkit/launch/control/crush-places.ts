@@ -81,6 +81,9 @@ const faultOf = (crush: Dump, { osd, weight, class: first, buckets }: Place): re
   const root = buckets.at(-1)
   const renamed = found.at(-1) === undefined ? all.find(({ id }) => id === root?.id) : undefined
   const commands = [
+    ...all.flatMap(({ id, name }) =>
+      name === `osd.${osd}` ? [['rename-bucket', name, `${name}${id}`]] : [],
+    ),
     ...(renamed && root ? [['rename-bucket', renamed.name, root.name]] : []),
     [
       ancestorsOf(all, osd).length === 0 ? 'add' : 'set',

@@ -47,6 +47,7 @@ const WAIT_SECONDS = 120
 /** Several ticks of a monitor. */
 const TRIM_SECONDS = 30
 const FENCE_SECONDS = 120
+const OSD_START_ATTEMPTS = 5
 /** The manager's own pool, before and since release 17. */
 const MANAGER_POOLS = ['device_health_metrics', '.mgr']
 /** A longer log replaces NAME.old.log. */
@@ -100,14 +101,31 @@ const awaitQuorum: Step = ({ monitors }) =>
     return E.right(missing && `mon.${missing.name} has no quorum of all`)
   })
 
-/** A gateway or a manager that has been blocklisted has lost its watches, so it is killed, and starts again with the others. */
+/**
+ * Kills the daemons that a fault has damaged, which then start with the others. A gateway or a manager that has been blocklisted has lost its
+ * watches, and an OSD exits whenever it learns of `osd stop`.
+ */
 const undoMapFaults: Step = async (cluster, group) => {
   const map = await readOsdmap(cluster)
   if (E.isLeft(map)) return map
-  if (blocklistFaults(map.right).length > 0)
-    await Promise.all(['rgw', ...namesOf(group, 'mgr')].map((name) => group.kill(name)))
+  const damaged = [
+    ...(blocklistFaults(map.right).length > 0 ? ['rgw', ...namesOf(group, 'mgr')] : []),
+    ...map.right.osds.flatMap(({ osd, state }) => (state.includes('stop') ? `osd.${osd}` : [])),
+  ]
+  await Promise.all(damaged.map((name) => group.kill(name)))
   const faults = await mapFaults(cluster, map.right)
   return E.isLeft(faults) ? faults : all(faults.right.map(({ undo }) => inTurn(cluster, undo)))
+}
+
+/**
+ * After `osd stop`, an OSD also exits at its start if it gets a new osdmap before it has booted. It has stored that map by then.
+ * Source: ceph src/osd/OSD.cc _committed_osd_maps.
+ */
+const startOsds: Step = async (...args) => {
+  for (let attempt = 1; ; attempt++) {
+    const started = await startAll('osd')(...args)
+    if (E.isRight(started) || attempt === OSD_START_ATTEMPTS) return started
+  }
 }
 
 const restoreOsds: Step = (cluster, group) =>
@@ -267,7 +285,7 @@ const STEPS: readonly Step[] = [
   startAll('mon'),
   awaitQuorum,
   undoMapFaults,
-  startAll('osd'),
+  startOsds,
   restoreOsds,
   restoreManagers,
   removeData,

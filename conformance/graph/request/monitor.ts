@@ -144,15 +144,16 @@ export class RequestCode extends LeaderCode {
 
   /** A peon that has accepted a value, and so has no lease, must forward the request, unless it knows the reply. */
   hold(state: MonitorState, name: string): MonitorState {
-    const peon = this.inRole(state, 'peon.active')
+    // A peon has no proposals, in which it could find the request.
+    const peon = this.inRole(this.beginTerm(state), 'peon.active')
     const request = this.requestAt(state, name)
     const updating = { ...peon, paxos: { ...peon.paxos, mode: 'peon.updating', leaseExpireMs: 0 } } as const
     const { routed } = this.run(updating, (turn) => dispatch(turn, request)).state
     invariant(
-      routed.size > state.routed.size || hasReply(this.run(peon, (turn) => dispatch(turn, request))),
+      routed.size > peon.routed.size || hasReply(this.run(peon, (turn) => dispatch(turn, request))),
       'a peon holds a write while a commit is in flight',
     )
-    return this.run(peon, (turn) => forwardToLeader(turn, request)).state
+    return this.run(this.inRole(state, 'peon.active'), (turn) => forwardToLeader(turn, request)).state
   }
 
   private release(state: MonitorState, name: string): MonitorState {

@@ -16,9 +16,9 @@ const ROUNDS = Number(process.env['MONCLAVE_ROUNDS'] ?? 4)
 const SEED = process.env['MONCLAVE_SEED'] ?? '1'
 const [COMMANDS_PER_ROUND, CALLS_PER_ROUND] = [150, 6]
 
-/** What docs/faults.md says stays after a reset, as far as it can keep a cluster from working. */
+/** What docs/faults.md says stays after a reset, as far as it can keep a cluster from working; and `osd stop`, for memstore. */
 const STAYS =
-  /^(?:auth|config |mon |quorum|osd (?:new|create|destroy|purge|rm$|lost|setmaxosd|force_|crush (?:rule r|weight-set|tunables|set-tunable|swap)))/
+  /^(?:auth|config |mon |quorum|osd (?:new|create|destroy|purge|rm$|lost|stop|setmaxosd|force_|crush (?:rule r|weight-set|tunables|set-tunable|swap)))/
 
 const COMMANDS = monCommands(RELEASE.pacific)
   .filter(({ perms, flags }) => perms.includes('w') && (flags & COMMAND_FLAG.obsolete) === 0n)

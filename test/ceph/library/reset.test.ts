@@ -138,13 +138,6 @@ describe('the reset of a cluster', () => {
     await put()
   })
 
-  it('starts an OSD that osd stop is about to end', async () => {
-    cluster.pause('osd.0')
-    await cluster.command('osd stop', { ids: ['0'] })
-    await cluster.reset()
-    await cluster.waitClean(0)
-  })
-
   it('lets the main user of S3 work again, even if it was removed, and keeps its other keys', async () => {
     const admin = (line: string) => run(cluster, 'radosgw-admin', ...line.split(' '), '--uid', 'test')
     await admin('key create --access-key other --gen-secret')
@@ -219,6 +212,19 @@ describe('the reset of a cluster', () => {
       [json['CEPH_CONF'], json['CEPH_ARGS'], json['AWS_ENDPOINT_URL']],
       [cluster.conf, '', cluster.s3().endpoint],
     )
+  })
+})
+
+describe('an OSD that osd stop is about to end', () => {
+  it('is started by a reset, although it gets newer maps with that order', async function () {
+    if (!haveCeph()) this.skip()
+    const osds = { osds: 1, osdStore: 'bluestore', osdSize: '1G' } as const
+    await using cluster = await startCluster({ monitors: 1, managers: 0, pools: ['p'], ...osds })
+    cluster.pause('osd.0')
+    await cluster.command('osd stop', { ids: ['0'] })
+    await cluster.command('osd set', { key: 'noscrub' })
+    await cluster.reset()
+    await cluster.waitClean(0)
   })
 })
 

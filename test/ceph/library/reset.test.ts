@@ -119,7 +119,7 @@ describe('the reset of a cluster', () => {
       await ceph(`osd blocklist ${line}`)
     for (const line of [
       'rm osd.0',
-      'set osd.1 5 root=other',
+      'add osd.1 5 root=other',
       'rule create-replicated mine other osd',
       'rename-bucket default renamed',
     ])

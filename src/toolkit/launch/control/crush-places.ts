@@ -74,23 +74,21 @@ const faultOf = (crush: Dump, { osd, weight, class: first, buckets }: Place): re
   const all = crush.buckets
   const found = buckets.map(({ name }) => all.find((bucket) => bucket.name === name))
   const isLinked = found.slice(1).every((parent, i) => itemOf(parent, found[i]?.id) !== undefined)
-  if (isLinked && itemOf(found[0], osd)?.weight === weight) return []
+  const own = itemOf(found[0], osd)
+  const others = all.filter((bucket) => bucket !== found[0] && itemOf(bucket, osd) !== undefined)
+  if (isLinked && own?.weight === weight && others.length === 0) return []
   const locationFrom = (level: number) =>
     buckets.slice(level).map(({ type_name: type, name }) => `${type}=${name}`)
   // Rules know the root by its id, so a new bucket with its name would not do.
   const root = buckets.at(-1)
   const renamed = found.at(-1) === undefined ? all.find(({ id }) => id === root?.id) : undefined
   const commands = [
+    ...others.map(({ name }) => ['unlink', `osd.${osd}`, name]),
     ...all.flatMap(({ id, name }) =>
       name === `osd.${osd}` ? [['rename-bucket', name, `${name}${id}`]] : [],
     ),
     ...(renamed && root ? [['rename-bucket', renamed.name, root.name]] : []),
-    [
-      ancestorsOf(all, osd).length === 0 ? 'add' : 'set',
-      `osd.${osd}`,
-      String(weight / WEIGHT_ONE),
-      ...locationFrom(0),
-    ],
+    [own === undefined ? 'add' : 'set', `osd.${osd}`, String(weight / WEIGHT_ONE), ...locationFrom(0)],
     ...buckets.slice(0, -1).map(({ name }, i) => ['move', name, ...locationFrom(i + 1)]),
     // An OSD that is removed from the map loses its class.
     ...(first === undefined || classOf(crush, osd) !== undefined

@@ -1,30 +1,23 @@
 import assert from 'node:assert/strict'
-import { withCheckedJoins } from './checked-join.ts'
-import { Search, WRITES } from './search.ts'
-import { triples } from './triples.ts'
+import { execFileSync } from 'node:child_process'
+import { Search } from './search.ts'
 
 const SEED = Number(process.env['SEED'] ?? 1)
+
+/** A round has one monitor, and so no stretch mode. It proposes at once, so no tick meets a service that a client has taken. */
+const OUT_OF_REACH = ['the rule of changeStretchMode', 'if (!mayJoin(open, service, author))']
 
 describe("commands, OSDs' messages and ticks that arrive together", function () {
   this.timeout(0) // Bounded by rounds, however busy the machine is.
 
-  it('give the replies and the contents of some serial order, in two rounds for each command', () => {
-    const shared = withCheckedJoins(() => {
-      for (const violation of new Search(SEED).violations(2 * WRITES.length)) assert.fail(violation)
-    })
-    assert.ok(shared > WRITES.length / 2, `only ${shared} steps have shared an epoch`)
-  })
-
-  it('do so for each command before and after another call, or one that undoes it', () => {
-    const search = new Search(SEED)
-    const tried = new Set<string | undefined>()
-    withCheckedJoins(() => {
-      for (const calls of triples(search)) {
-        tried.add(calls[0]?.fields.prefix)
-        assert.equal(search.trial(calls), undefined)
-      }
-    })
-    assert.ok(tried.size > 0.6 * WRITES.length, `only ${tried.size} commands were tried`)
+  it('give the replies and the contents of some serial order, and reach the refusals of a shared proposal', () => {
+    const args = [...process.execArgv, 'test/standalone/contract/covered-search.ts']
+    const unreached =
+      execFileSync(process.execPath, args, { encoding: 'utf8', stdio: 'pipe' }).match(/.+/g) ?? []
+    assert.deepEqual(
+      unreached.filter((line) => !OUT_OF_REACH.some((part) => line.includes(part))),
+      [],
+    )
   })
 
   it('let `pg repeer` take effect beside a primary_temp whose OSD is down', () => {

@@ -281,7 +281,7 @@ export class Search implements Scene {
     return { _tag: 'Message', number: this.nextNumber(), peer, message }
   }
 
-  private run(action: Action): void {
+  run(action: Action): void {
     const { state, replies } = perform(this.monitor, this.stamp, [action])
     const reply = replies.get(action)
     if (reply?._tag === 'MMonCommandAck') assert.equal(reply.result, 0, `${labelOf(action)}: ${reply.text}`)

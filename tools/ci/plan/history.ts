@@ -53,9 +53,9 @@ export class Checkout {
     return {
       commitCount: Number(this.git('rev-list', '--count', 'HEAD')),
       changedPaths: [
-        ...this.paths('log', `--max-age=${since}`, '--name-only', '--format='),
         ...this.paths('diff', '--name-only', 'HEAD'),
         ...this.paths('ls-files', '--others', '--exclude-standard'),
+        ...this.paths('log', `--max-age=${since}`, '--name-only', '--format='),
       ],
       hasPassed: (name) => passes[name]?.sources.includes(this.source) ?? false,
       passedAtMs: (name) => passes[name]?.atMs ?? 0,

@@ -9,7 +9,7 @@ import type { Lane, Need } from './step.ts'
 /** The steps that run at the same time. */
 const WIDTHS: Readonly<Record<Lane, number>> = { computing: 2, serial: 1, ceph: 3 }
 const LOAD_MAX = 3
-/** After this part of the time, the steps that no change concerns go first, so that large changes do not keep them from ever running. */
+/** After this part of the time, the steps go only by their turns, so that large changes keep none from ever running. */
 const CHANGES_PART = 0.75
 /** The part of the time that is kept free for each second run, and by which the last one may exceed the deadline. */
 const SECOND_RUN_PART = 0.06
@@ -65,7 +65,7 @@ export class Run {
     // Otherwise the many steps with Ceph would take every place.
     const lane = ready.some((step) => step.lane === 'serial') ? 'serial' : ready[0]?.lane
     const ofLane = ready.filter((step) => step.lane === lane)
-    const step = ofLane.find(({ rank }) => isLate && (rank === 'always' || rank === 'other')) ?? ofLane[0]
+    const [step] = isLate ? ofLane.sort((a, b) => a.turn - b.turn) : ofLane
     // A heavy step waits for room, and no lighter one overtakes it.
     const load = step && [...this.running, step].reduce((sum, one) => sum + loadOf(one), 0)
     return load !== undefined && load <= LOAD_MAX ? step : undefined

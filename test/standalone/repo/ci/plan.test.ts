@@ -57,6 +57,18 @@ describe('the plan of CI', () => {
     )
   })
 
+  it('takes the test with the newest change first', () => {
+    const changedPaths = ['test/ceph/b.test.ts', 'test/ceph/a.test.ts']
+    const plan = ordered(changedPaths.toSorted().map(stepOf), { ...NEW_MACHINE, changedPaths })
+    assert.deepEqual(
+      plan.map(({ name, turn }) => [name, turn]),
+      [
+        [changedPaths[0], 1],
+        [changedPaths[1], 0],
+      ],
+    )
+  })
+
   const hundred = Array.from({ length: 100 }, (_, n) => stepOf(`test/ceph/${n}.test.ts`))
 
   it('covers all steps on new machines within one round, if a run takes a fifth and follows at most 50 commits', () => {
@@ -103,7 +115,7 @@ describe('the history of a checkout', () => {
 
   it('has the changes of the last day of commits, and those that are not committed', () => {
     const { commitCount, changedPaths } = checkout().history()
-    assert.deepEqual([commitCount, changedPaths], [3, ['newest', 'recent', 'uncommitted']])
+    assert.deepEqual([commitCount, changedPaths], [3, ['uncommitted', 'newest', 'recent']])
   })
 
   it('has a pass only for the same source, and until the step fails', async () => {

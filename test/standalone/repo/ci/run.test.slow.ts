@@ -17,7 +17,7 @@ describe('a run of CI', () => {
   afterEach(() => rmSync(directory, { recursive: true }))
 
   const step = (name: string, script: string, more?: Partial<PlannedStep>): PlannedStep => ({
-    ...{ name, path: name, lane: 'ceph', rank: 'other' },
+    ...{ name, path: name, lane: 'ceph', rank: 'other', turn: 0 },
     command: ['bash', '-c', `cd ${directory}; ${script}`],
     ...more,
   })
@@ -84,9 +84,9 @@ describe('a run of CI', () => {
     assert.match(said, /no Java.*test-silent.*cut short.*\n0 passed, 1 failed, 1 skipped\n$/s)
   })
 
-  it('gives the last quarter of the time to the steps that no change concerns', async () => {
+  it('gives the last quarter of the time to the steps whose turn it is, whatever has changed', async () => {
     const steps = [
-      step('edited', 'true', { lane: 'serial', rank: 'edited' }),
+      step('edited', 'true', { lane: 'serial', rank: 'edited', turn: 1 }),
       step('other', 'true', { lane: 'serial' }),
     ]
     assert.deepEqual((await run(steps, 0.7)).passed, ['edited', 'other'])

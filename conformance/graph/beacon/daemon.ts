@@ -58,7 +58,7 @@ export const mdsBeacon =
 const MDS: Daemon = {
   service: 'mdsmap',
   createCluster: () => {
-    const harness = Harness.created(SERVICES.mdsmap, {}, freshOsdmap().context.committed)
+    const harness = Harness.created(SERVICES.mdsmap, {}, freshOsdmap().context.services)
     const standbys = [GID, OTHER_MDS_GID].map((gid) => ({ ...EMPTY_MDS_INFO, gid, name: `m${gid}` }))
     harness.propose({ ...harness.pending, map: standbys.reduce(withStandby, harness.pending.map) })
     return harness.context
@@ -75,7 +75,7 @@ const MANAGER: Daemon = {
   service: 'mgr',
   createCluster: () => {
     const osdmap = freshOsdmap()
-    const harness = Harness.created(SERVICES.mgr, {}, osdmap.context.committed)
+    const harness = Harness.created(SERVICES.mgr, {}, osdmap.context.services)
     harness.otherPendings = { osdmap: osdmap.pending }
     harness.message(managerBeacon('x', GID), MANAGER_SESSION)
     return harness.context
@@ -113,7 +113,7 @@ const OSD: Daemon = {
     receive('osdmap', sessionOf(0), {
       ...{
         _tag: 'MOSDBeacon',
-        version: BigInt(context.committed.osdmap.map.epoch),
+        version: BigInt(context.services.osdmap.map.epoch),
         pgs: [],
         minLastEpochClean: 0,
       },

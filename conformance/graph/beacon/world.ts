@@ -137,7 +137,7 @@ const initialWorld = (model: BeaconModel): World => {
   const context = {
     ...cluster,
     options: optionsOfRelease(optionsOf(model), cluster.release),
-    committed: { ...INITIAL_SERVICES, ...cluster.committed },
+    services: { ...INITIAL_SERVICES, ...cluster.services },
     monmap: { ...cluster.monmap, ranks: ['a', 'b', 'c'] },
   }
   let world = elect({ model, context, stored: NO_TIMERS, cephElectedMs: undefined }, true, false)

@@ -89,10 +89,10 @@ const commit = (world: NvmeofWorld, pendings: GatewayPendings): NvmeofWorld => {
       staleEpoch: hasLost ? before.nextEpoch - 1 : staleEpoch,
     }
   })
-  const committed = { ...context.committed, nvmeofgw: { ...context.committed.nvmeofgw, map: nvmeofgw.map } }
+  const services = { ...context.services, nvmeofgw: { ...context.services.nvmeofgw, map: nvmeofgw.map } }
   return {
     ...world,
-    context: { ...context, committed },
+    context: { ...context, services },
     pendings: { ...world.pendings, nvmeofgw },
     processes,
   }

@@ -353,7 +353,7 @@ const TRIMMING: readonly Reading[] = [
     read: ({ state }) => {
       if (state.pendings === undefined) return []
       const blockers = explainUntrimmedMaps(
-        { options: optionsOf(state), committed: state.services },
+        { options: optionsOf(state), services: state.services },
         state.pendings.osdmap.leaderState,
       )
       return TRIM_BLOCKER_KINDS.map((cause) => [Number((blockers[cause]?.length ?? 0) > 0), { cause }])

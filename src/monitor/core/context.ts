@@ -85,7 +85,7 @@ export const contextOf = (turn: Turn): Context => {
     self: { name: config.name, rank: state.rank, isLeader: state.phase === 'leader', addrs: config.addrs },
     quorum: state.quorum,
     cephElectedMs: cephElectedMsOf(state),
-    committed: services,
+    services,
     monmap: state.monmap,
     release,
     monKeyring: config.keyring,

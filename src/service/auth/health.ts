@@ -20,7 +20,7 @@ export function* authHealth(context: Context, pending: AuthPending): Work<Health
   const policy = ciphersOf(context)
   if (policy === undefined) return badCapsHealth(findings)
   const rotations = keyChanges(pending).filter(({ op }) => op === 'setRotating')
-  const { rotating } = applyKeyServerIncrementals(context.committed.auth.keys, rotations)
+  const { rotating } = applyKeyServerIncrementals(context.services.auth.keys, rotations)
   return new Map([...badCapsHealth(findings), ...cipherHealth(policy, context.options, findings, rotating)])
 }
 

@@ -45,7 +45,7 @@ interface CachedFindings {
 }
 
 const findingInputsOf = (context: Context): FindingInputs => ({
-  secrets: context.committed.auth.keys.secrets,
+  secrets: context.services.auth.keys.secrets,
   validatesAll: context.options.bool('mon_auth_validate_all_caps'),
   hasPolicy: ciphersOf(context) !== undefined,
   release: context.release,
@@ -79,7 +79,7 @@ export function* computeFindings(context: Context, pending: AuthPending): Work<K
 /** Caches the findings of `pending` under the committed keys. Called when `pending` has been committed. */
 export const cacheCommittedFindings = (context: Context, pending: AuthPending): void => {
   const cached = findingsCache.get(pending)
-  const { secrets } = context.committed.auth.keys
+  const { secrets } = context.services.auth.keys
   if (cached !== undefined && cached.inputs.secrets !== secrets)
     findingsCache.set(secrets, { inputs: { ...cached.inputs, secrets }, findings: cached.findings })
 }

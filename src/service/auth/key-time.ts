@@ -18,13 +18,13 @@ export const withRotationTimes = (before: AuthState, after: AuthState, steadyMs:
 
 /** If the clocks disagree on whether a service's current key has expired, its keys advance by one after each ttl on the monotonic clock. */
 export const rotationTime = (context: Context, service: number, ttlSeconds: number): Utime => {
-  const { steadyMs, committed } = context
-  const secrets = committed.auth.keys.rotating.get(service)
+  const { steadyMs, services } = context
+  const secrets = services.auth.keys.rotating.get(service)
   const expiration = secrets && currentExpiration(secrets)
   if (expiration === undefined) return utimeOfMs(context.now)
   const isDisputed =
     earliestNow(context) < msOfUtime(expiration) && msOfUtime(expiration) <= latestNow(context)
-  const ageMs = steadyMs - (committed.auth.rotatedMs.get(service) ?? steadyMs)
+  const ageMs = steadyMs - (services.auth.rotatedMs.get(service) ?? steadyMs)
   return isDisputed && ageMs >= 1000 * ttlSeconds ? expiration : utimeOfMs(earliestNow(context))
 }
 

@@ -21,7 +21,7 @@ import type { Command, CommandReply, Context } from '../contract.ts'
 
 /** The committed keys, with the monitor's own keyring as a fallback. */
 export const keysOf = (context: Context): KeyServer => ({
-  data: context.committed.auth.keys,
+  data: context.services.auth.keys,
   keyring: context.monKeyring,
 })
 

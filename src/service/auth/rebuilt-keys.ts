@@ -28,9 +28,9 @@ const profileOf = ({ name: { type, id }, auth }: KeyEntry): string | undefined =
 /**
  * Prepends the changes that narrow capabilities to `pending` in the first proposal on a rebuilt store; otherwise returns `pending` as is.
  */
-export function* withNarrowedCaps({ committed }: Context, pending: AuthPending): Work<AuthPending> {
-  const { secrets } = committed.auth.keys
-  if (committed.auth.maxGlobalId > 0n || secrets.size === 0) return pending
+export function* withNarrowedCaps({ services }: Context, pending: AuthPending): Work<AuthPending> {
+  const { secrets } = services.auth.keys
+  if (services.auth.maxGlobalId > 0n || secrets.size === 0) return pending
   const narrowed: KeyServerIncremental[] = []
   for (const { name, auth } of secrets.values()) {
     yield 1

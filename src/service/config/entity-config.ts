@@ -107,13 +107,13 @@ export const entityLocationOf = (crush: CrushMap, item: string, osd?: number): E
 
 /** Returns an entity's options in the form of an MConfig message. */
 export const configFor = (
-  { committed }: Pick<Context, 'committed'>,
+  { services }: Pick<Context, 'services'>,
   name: EntityName,
   placement: EntityLocation,
-  map = committed.config.map,
+  map = services.config.map,
 ): ReadonlyMap<string, string> =>
   new Map(
-    [...entityConfig(map, committed.osdmap.map.crush, name, placement)].map(([option, { value }]) => [
+    [...entityConfig(map, services.osdmap.map.crush, name, placement)].map(([option, { value }]) => [
       option,
       value,
     ]),
@@ -121,12 +121,12 @@ export const configFor = (
 
 /** Options for the monitor called `name` on `host`. Source: ConfigMonitor::load_config. */
 export const ownConfig = (
-  committed: Context['committed'],
+  services: Context['services'],
   name: string,
   host: string,
 ): ReadonlyMap<string, string> =>
   configFor(
-    { committed },
+    { services },
     { type: ENTITY_TYPE.mon, id: name },
-    entityLocationOf(committed.osdmap.map.crush, host),
+    entityLocationOf(services.osdmap.map.crush, host),
   )

@@ -17,8 +17,8 @@ import type { ConfigChanges } from './state.ts'
 const BOOTSTRAP_OPTIONS: ConfigChanges = new Map([['mon/auth_allow_insecure_global_id_reclaim', 'false']])
 
 /** Whether every service has committed only its first version. In a running cluster the log service soon has more versions. */
-const isNewCluster = ({ committed, release }: Context): boolean =>
-  servicesOf(release).every((name) => committed[name].lastCommitted === 1n)
+const isNewCluster = ({ services, release }: Context): boolean =>
+  servicesOf(release).every((name) => services[name].lastCommitted === 1n)
 
 /** Proposes `BOOTSTRAP_OPTIONS` if the cluster is new. Called on a leader that has just become active. */
 export const setBootstrapOptions = (

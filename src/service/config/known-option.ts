@@ -29,7 +29,7 @@ const NON_RUNTIME_FLAGS = 0x4 | 0x8 | 0x10
 export const findOption = (context: Context, name: string): Option | undefined =>
   laterOption(context.release, name) ??
   optionsForRelease(context.release).get(name) ??
-  findModuleOption(context.committed.mgr.map.availableModules, name)
+  findModuleOption(context.services.mgr.map.availableModules, name)
 
 /** Parses a value for the database. A recording hides the text of a module's option, so it keeps the result, unless any text is valid. */
 export const parseStoredValue = (
@@ -43,7 +43,7 @@ export const parseStoredValue = (
 
 /** Returns the names of all manager module options, sorted. */
 export const moduleOptionNames = (context: Context): readonly string[] =>
-  context.committed.mgr.map.availableModules
+  context.services.mgr.map.availableModules
     .flatMap((module) => [...module.options.values()].map((option) => `mgr/${module.name}/${option.name}`))
     .sort()
 

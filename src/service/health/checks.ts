@@ -86,9 +86,9 @@ const isWithinGrace = (
 }
 
 /** Checks that each monitor's location in a stretch cluster exists in the CRUSH map. The tiebreaker is exempt. */
-const unknownLocationsCheck = ({ monmap, committed, release }: Context): readonly Check[] => {
+const unknownLocationsCheck = ({ monmap, services, release }: Context): readonly Check[] => {
   if (release < SINCE.monLocationCheck || !monmap.stretchModeEnabled) return []
-  const { crush } = committed.osdmap.map
+  const { crush } = services.osdmap.map
   const unknownLocations = sortedEntries(monmap.mons, byBytes)
     .flatMap(([name, { crushLoc }]) => (name === monmap.tiebreakerMon ? [] : [...crushLoc.values()]))
     .filter((name) => itemIdOfName(crush, name) === undefined)

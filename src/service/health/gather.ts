@@ -18,7 +18,7 @@ export const gatherHealth = ({ store }: Pick<Context, 'store'>): HealthCheckMap 
 /** The current checks, and the mutes. */
 export const healthOf = (context: Context): Health => ({
   checks: gatherHealth(context),
-  mutes: context.committed.health.mutes,
+  mutes: context.services.health.mutes,
 })
 
 interface DecodedChecks {

@@ -67,9 +67,9 @@ export const netsplitHealth = (
 }
 
 /** Returns the bucket of the highest CRUSH type in a monitor's location. Types that the CRUSH map lacks rank lowest. */
-const topLocationOf = ({ monmap, committed }: Context, rank: number): string | undefined => {
+const topLocationOf = ({ monmap, services }: Context, rank: number): string | undefined => {
   const levelOf = (type: string): number =>
-    [...committed.osdmap.map.crush.typeNames].find(([, name]) => name === type)?.[0] ?? -1
+    [...services.osdmap.map.crush.typeNames].find(([, name]) => name === type)?.[0] ?? -1
   const location = [...(monmap.mons.get(monmap.ranks[rank] ?? '')?.crushLoc ?? [])]
   return location.sort(([a], [b]) => levelOf(b) - levelOf(a))[0]?.[1]
 }

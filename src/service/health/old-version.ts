@@ -103,7 +103,7 @@ const continueScan = (
   context: Context,
   { from, osds, filestores: before }: OsdScan,
 ): Omit<OsdScan, 'from'> & { readonly from: string | undefined } => {
-  const { map } = context.committed.osdmap
+  const { map } = context.services.osdmap
   const upOsds: Daemon[] = []
   let next: string | undefined
   let count = 0
@@ -148,8 +148,8 @@ const mergeGroups = (a: DaemonsByVersion, b: DaemonsByVersion): DaemonsByVersion
 
 type Daemon = readonly [name: string, fields: ReadonlyMap<string, string> | undefined]
 
-const monDaemons = ({ monmap, committed }: Context): readonly Daemon[] =>
-  monmap.ranks.map((name, rank) => [`mon.${name}`, committed.monmap.metadata.get(rank)])
+const monDaemons = ({ monmap, services }: Context): readonly Daemon[] =>
+  monmap.ranks.map((name, rank) => [`mon.${name}`, services.monmap.metadata.get(rank)])
 
 const monclaveMonitors = (context: Context): ReadonlySet<string> =>
   new Set(
@@ -169,7 +169,7 @@ const remedies = (context: Context, older: DaemonsByVersion): readonly string[] 
 }
 
 const mgrAndMdsDaemons = (context: Context): readonly Daemon[] => {
-  const { mgr, mdsmap } = context.committed
+  const { mgr, mdsmap } = context.services
   return [
     ...[...mgr.metadata].map(([name, fields]) => [`mgr.${name}`, fields] as const),
     ...allDaemons(mdsmap.map).map(({ gid, name }) => [`mds.${name}`, mdsmap.metadata.get(gid)] as const),
@@ -180,11 +180,11 @@ export const oldVersionHealth = (
   context: Context,
   { mixedSinceMs = context.steadyMs, older, checkedMs }: Versions,
 ): readonly (readonly [code: string, check: HealthCheck])[] => {
-  const { steadyMs, options, committed } = context
+  const { steadyMs, options, services } = context
   if (!options.bool('mon_warn_on_older_version')) return []
   // A new leader keeps its predecessor's warning until its own first scan is complete.
   if (checkedMs === 0)
-    return [...committed.health.leaderChecks].filter(([code]) => code === 'DAEMON_OLD_VERSION')
+    return [...services.health.leaderChecks].filter(([code]) => code === 'DAEMON_OLD_VERSION')
   if (older.size === 0 || steadyMs - mixedSinceMs < options.ms('mon_warn_older_version_delay')) return []
   const count = [...older.values()].flat().length
   const who = count === 1 ? 'is a daemon' : 'are daemons'

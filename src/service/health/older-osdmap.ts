@@ -19,13 +19,13 @@ export const olderOsdmapSummary = (ahead: OsdsAhead, epoch: number): string => {
 
 export const olderOsdmapCheck = ({
   osdsAhead,
-  committed,
+  services,
 }: Context): readonly (readonly [code: string, check: HealthCheck])[] => {
   if (osdsAhead.size === 0) return []
   const sorted = sortedEntries(osdsAhead, byNumber)
   const check = {
     severity: HEALTH.ERR,
-    summary: olderOsdmapSummary(osdsAhead, committed.osdmap.map.epoch),
+    summary: olderOsdmapSummary(osdsAhead, services.osdmap.map.epoch),
     detail: [
       ...sorted.slice(0, LISTED_OSDS_MAX).map(([osd, epoch]) => `osd.${osd} has osdmap ${epoch}`),
       'Changes to the osdmap are blocked: the OSDs would follow the older map and delete any pools missing from it.',

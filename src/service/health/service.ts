@@ -67,7 +67,7 @@ const updateFromPaxos = (context: Context, state: HealthState): HealthState => {
 }
 
 const createPending = (context: Context, previous?: HealthPending): HealthPending => {
-  const { lastCommitted, quorumChecks, leaderChecks, mutes } = context.committed.health
+  const { lastCommitted, quorumChecks, leaderChecks, mutes } = context.services.health
   const { netsplits, versions } = previous ?? {
     netsplits: new Map(),
     versions: { ...UNCHECKED_VERSIONS, filestores: filestoreCountOf(leaderChecks) },
@@ -173,7 +173,7 @@ const refreshChecks = (context: Context, pendings: ServicePendings): UpdateResul
 const onActive = (context: Context, pendings: ServicePendings): UpdateResult | undefined => {
   if (context.monmap.ranks.length === 1) return undefined
   const report: readonly ServiceEffect[] = [{ _tag: 'LogOverallHealth' }]
-  const isNewCluster = context.committed.health.lastCommitted === 1n && context.monmap.epoch <= 1
+  const isNewCluster = context.services.health.lastCommitted === 1n && context.monmap.epoch <= 1
   const refreshResult = isNewCluster ? undefined : refreshChecks(context, pendings)
   return refreshResult?._tag === 'Prepared'
     ? { ...refreshResult, afterCommit: report }

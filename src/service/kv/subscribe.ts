@@ -24,11 +24,11 @@ export const KV_SUBSCRIPTION = 'kv:'
 const LATER_BYTES_MAX = 2 << 20
 
 export const subscribeKv = (
-  { committed, store }: Context,
+  { services, store }: Context,
   _session: Session,
   { what, start, cursor, bytesMax = REPLY_BYTES_MAX, itemsMax = STEP_ITEMS_MAX }: Subscription,
 ): SubscriptionReply | undefined => {
-  const { firstCommitted, lastCommitted } = committed.kv
+  const { firstCommitted, lastCommitted } = services.kv
   if (start > lastCommitted) return undefined
   const prefix = what.slice(KV_SUBSCRIPTION.length)
   const from = cursor === undefined ? start : cursor.version + 1n

@@ -33,10 +33,10 @@ const sortByTime = (entries: readonly LogEntry[]): readonly LogEntry[] =>
 const encodeVersion = (context: Context, entries: readonly LogEntry[]): readonly Op[] =>
   putVersion(context, 'logm', nextVersion(context), logValueBytes({ entries: sortByTime(entries) }))
 
-const nextVersion = ({ committed }: Context): bigint => committed.logm.lastCommitted + 1n
+const nextVersion = ({ services }: Context): bigint => services.logm.lastCommitted + 1n
 
-const summaryOps = ({ committed }: Context): readonly Op[] => {
-  const { summary } = committed.logm
+const summaryOps = ({ services }: Context): readonly Op[] => {
+  const { summary } = services.logm
   return putFull(
     'logm',
     summary.version,
@@ -45,7 +45,7 @@ const summaryOps = ({ committed }: Context): readonly Op[] => {
 }
 
 const encodeLines = (context: Context, entries: readonly LogEntry[]): readonly Op[] => {
-  const { summary } = context.committed.logm
+  const { summary } = context.services.logm
   // After an upgrade, the first version in this format moves the lines of the pre-Quincy summary to their own keys.
   const legacyEntries = sortedEntries(summary.tailByChannel, byBytes).flatMap(([, tail]) =>
     tail.map(([, entry]) => entry),
@@ -72,11 +72,11 @@ const encodeLines = (context: Context, entries: readonly LogEntry[]): readonly O
 }
 
 const pruneChannels = ({
-  committed,
+  services,
   options,
 }: Context): { readonly keptFrom: ReadonlyMap<string, bigint>; readonly ops: readonly Op[] } => {
   const linesMax = BigInt(options.int('mon_log_max'))
-  const { index } = committed.logm.summary
+  const { index } = services.logm.summary
   const bounds = index === undefined ? [] : sortedEntries(index.bounds, byBytes)
   const overLimit = bounds.filter(([, { first, end }]) => end - first > linesMax)
   return {
@@ -89,7 +89,7 @@ const pruneChannels = ({
   }
 }
 
-const isSummaryDue = ({ committed, options, store }: Context): boolean => {
+const isSummaryDue = ({ services, options, store }: Context): boolean => {
   const interval = Math.min(options.int('mon_log_full_interval'), options.int('mon_max_log_epochs'))
-  return committed.logm.lastCommitted - store.u64('logm', 'full_latest') > BigInt(interval)
+  return services.logm.lastCommitted - store.u64('logm', 'full_latest') > BigInt(interval)
 }

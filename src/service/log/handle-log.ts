@@ -20,7 +20,7 @@ import { entryKey, entryKeys } from './summary.ts'
  * line to their log file, and lines in the name of another entity, because the log must show correctly who did what.
  */
 const newEntries = (context: Context, { session }: Request, { entries }: MLog): readonly LogEntry[] => {
-  const knownKeys = entryKeys(context.committed.logm.summary)
+  const knownKeys = entryKeys(context.services.logm.summary)
   const { entityName } = session.identity
   const ownName = entityName && entityNameKey(entityName)
   const isFromMon = session.sender.kind === 'mon'

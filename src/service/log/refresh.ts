@@ -44,6 +44,6 @@ const loadLatestFullSummary = ({ store }: Context, current: LogSummary): LogSumm
 
 /** Effects that write the newly committed lines to this monitor's cluster log destinations. */
 export const writeCommittedLines = (context: Context, before: LogState): readonly ServiceEffect[] => {
-  const { fresh } = context.committed.logm
+  const { fresh } = context.services.logm
   return fresh === before.fresh ? [] : fresh.map((entry) => ({ _tag: 'WriteClusterLog', entry }))
 }

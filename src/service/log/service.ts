@@ -32,8 +32,8 @@ const createInitial = (context: Context): LogPending =>
   })
 
 /** A start replays the versions after the last summary, so these stay, whatever mon_max_log_epochs says. */
-const trimTo = ({ committed, options, store }: Context): bigint => {
-  const oldest = committed.logm.lastCommitted - BigInt(options.int('mon_max_log_epochs'))
+const trimTo = ({ services, options, store }: Context): bigint => {
+  const oldest = services.logm.lastCommitted - BigInt(options.int('mon_max_log_epochs'))
   const summarized = store.u64('logm', 'full_latest')
   if (oldest < 0n) return 0n
   return oldest < summarized ? oldest : summarized

@@ -28,7 +28,7 @@ export const subscribeLog = (
   _session: Session,
   { what, start, itemsMax = STEP_ITEMS_MAX }: Subscription,
 ): SubscriptionReply | undefined => {
-  const { firstCommitted, lastCommitted } = context.committed.logm
+  const { firstCommitted, lastCommitted } = context.services.logm
   const level = levelOfName(what.slice(PREFIX.length))
   if (level === undefined || start > lastCommitted) return undefined
   const requested = start === 0n ? lastCommitted : start
@@ -57,7 +57,7 @@ interface Chunk {
 const lastChunks = memoize((_: LogState) => new Map<number, Chunk>(), 'inputs')
 
 const sharedChunk = (context: Context, level: number, from: bigint, itemsMax: number): Chunk => {
-  const byLevel = lastChunks(context.committed.logm)
+  const byLevel = lastChunks(context.services.logm)
   const before = byLevel.get(level)
   const chunk = before?.from === from ? before : readChunk(context, level, from, itemsMax)
   byLevel.set(level, chunk)
@@ -66,7 +66,7 @@ const sharedChunk = (context: Context, level: number, from: bigint, itemsMax: nu
 
 /** Reads versions starting at `from`, and stops after the version in which the item count reaches `itemsMax`. */
 const readChunk = (
-  { committed, store, fsid }: Context,
+  { services, store, fsid }: Context,
   level: number,
   from: bigint,
   itemsMax: number,
@@ -74,7 +74,7 @@ const readChunk = (
   const entries: LogEntry[] = []
   let items = 0
   let version = from === 0n ? 1n : from
-  for (; version <= committed.logm.lastCommitted && items < itemsMax; version++) {
+  for (; version <= services.logm.lastCommitted && items < itemsMax; version++) {
     items++
     for (const entry of readLogValue(store, version).entries) {
       items += itemsInBytes(entry.msg.length + entry.channel.length + entry.name.id.length)

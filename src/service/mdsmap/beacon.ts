@@ -64,7 +64,7 @@ export const prepareBeacon = (
 
 const handleBeacon = (received: ReceivedBeacon): UpdateResult => {
   const { context, pendings, request, m } = received
-  const info = daemonOf(context.committed.mdsmap.map, m.globalId)
+  const info = daemonOf(context.services.mdsmap.map, m.globalId)
   const pendingInfo = daemonOf(pendings.mdsmap.map, m.globalId)
   if (pendingInfo === undefined)
     return m.state === MDS_STATE.BOOT ? handleBoot(received) : sendNullMap(received, pendings)
@@ -77,7 +77,7 @@ const handleKnownDaemon = (received: ReceivedBeacon, info: MdsInfo, pendingInfo:
   const { context, m, request } = received
   if (m.state === MDS_STATE.DNE) return handleShutdown(received)
   if (info.stateSeq > m.seq) return ignoreRequest(request)
-  const epoch = epochFor(context.committed.mdsmap.map, m.globalId)
+  const epoch = epochFor(context.services.mdsmap.map, m.globalId)
   const isOutdated =
     BigInt(epoch) !== m.version || pendingInfo.state !== info.state || pendingInfo.rank !== info.rank
   if (!isOutdated && m.state === MDS_STATE.BOOT && !isLaggy(info)) return ignoreRequest(request)
@@ -143,7 +143,7 @@ const evict = (received: ReceivedBeacon): UpdateResult =>
 /** The daemon waits up to a second for the acknowledgement before it exits. Source: ceph src/mds/MDSDaemon.cc MDSDaemon::suicide. */
 const handleShutdown = (received: ReceivedBeacon): UpdateResult => {
   const { context, request } = received
-  const message = beaconReply(received, context.committed.mdsmap.map.epoch)
+  const message = beaconReply(received, context.services.mdsmap.map.epoch)
   const ack: ServiceEffect = { _tag: 'Reply', request, message }
   const result = evict(received)
   return result._tag === 'Prepared' ? { ...result, afterCommit: [ack, ...result.afterCommit] } : result

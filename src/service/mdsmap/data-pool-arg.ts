@@ -6,8 +6,8 @@ import { poolIdOfName } from '#ceph/map/osd-map/osd-map.ts'
 import type { Context } from '../contract.ts'
 import { type Outcome, refuse } from './outcome.ts'
 
-export const resolveDataPool = ({ committed }: Context, text: string): E.Either<Outcome, bigint> => {
-  const idByName = poolIdOfName(committed.osdmap.map, text)
+export const resolveDataPool = ({ services }: Context, text: string): E.Either<Outcome, bigint> => {
+  const idByName = poolIdOfName(services.osdmap.map, text)
   return idByName === undefined
     ? E.mapLeft(() => refuse(ERRNO.ENOENT, `pool '${text}' does not exist`))(parseInteger(text))
     : E.right(idByName)

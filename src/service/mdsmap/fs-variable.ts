@@ -81,7 +81,7 @@ const withFeature = (map: MdsMap, flag: number, isOn: boolean): Partial<MdsMap> 
 // map. Ceph still counts the warnings of an MDS that was marked damaged or removed with `mds rm`.
 const hasHealthWarnings = ({ context }: VariableInput): boolean =>
   context.release >= SINCE.confirmedMaxMds &&
-  [...context.committed.mdsmap.health.values()].some((metrics) => metrics.length > 0)
+  [...context.services.mdsmap.health.values()].some((metrics) => metrics.length > 0)
 
 const setMaxMds: Setter = (input) => {
   if (hasHealthWarnings(input) && input.isConfirmed !== true)

@@ -44,12 +44,12 @@ interface PoolOverrides {
 
 /** Returns a refusal if the pool is unsuitable for `use`; otherwise advice to print before the reply (may be empty). */
 export const checkPool = (
-  { committed, release }: Context,
+  { services, release }: Context,
   id: bigint,
   use: PoolUse,
   { force = false, overlay = false }: PoolOverrides = {},
 ): { readonly refusal: Outcome } | { readonly advice: string } => {
-  const { map } = committed.osdmap
+  const { map } = services.osdmap
   const pool = map.pools.get(id)
   if (pool === undefined) return { refusal: refuse(ERRNO.ENOENT, `pool id '${id}' does not exist`) }
   const name = map.poolNames.get(id) ?? ''

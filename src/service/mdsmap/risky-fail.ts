@@ -14,12 +14,12 @@ const RISKY_METRICS: ReadonlySet<number> = new Set([1, 11])
 
 /** Returns a refusal if a daemon has one of these warnings and the user has not confirmed; otherwise undefined. */
 export const riskyFailRefusal = (
-  { committed, release }: Context,
+  { services, release }: Context,
   gids: Iterable<bigint>,
   isConfirmed: boolean,
 ): Outcome | undefined => {
   if (isConfirmed || release < SINCE.confirmedMdsFail) return undefined
-  const { health } = committed.mdsmap
+  const { health } = services.mdsmap
   const isAtRisk = [...(release < SINCE.failedMdsOnly ? health.keys() : gids)].some((gid) =>
     (health.get(gid) ?? []).some(({ type }) => RISKY_METRICS.has(type)),
   )

@@ -46,9 +46,9 @@ const updateFromPaxos = ({ store }: Context, state: MdsmapState): MdsmapState =>
 }
 
 /** Creates the pending map of the next epoch, without data pools that were removed from the osdmap. */
-const createPending = ({ committed }: Context, previous?: MdsmapPending): MdsmapPending => {
-  const { map, lastCommitted, health, metadata } = committed.mdsmap
-  const { pools } = committed.osdmap.map
+const createPending = ({ services }: Context, previous?: MdsmapPending): MdsmapPending => {
+  const { map, lastCommitted, health, metadata } = services.mdsmap
+  const { pools } = services.osdmap.map
   const filesystems = [...map.filesystems].map(([fscid, fs]): readonly [number, Filesystem] => {
     const dataPools = fs.mdsMap.dataPools.filter((pool) => pools.has(pool))
     return [fscid, { ...fs, mdsMap: { ...fs.mdsMap, dataPools } }]
@@ -72,7 +72,7 @@ const encodePending = (context: Context, pending: MdsmapPending): readonly Op[] 
   const bytes = fsMapBytes(withTimestamps(context, map))
   return [
     ...putVersion(context, 'mdsmap', BigInt(map.epoch), bytes),
-    ...putReports(context.committed.mdsmap, reports),
+    ...putReports(context.services.mdsmap, reports),
     putHealth('mdsmap', fsHealth(map, reportedFindings(map, reports))),
   ]
 }
@@ -94,14 +94,14 @@ export const mdsmapService: PaxosService<'mdsmap'> = {
   tick,
   onActive: tick,
   onCommit: tick,
-  describe: ({ committed }) => `fsmap ${mdsSummary(committed.mdsmap.map)}`,
+  describe: ({ services }) => `fsmap ${mdsSummary(services.mdsmap.map)}`,
   subscriptions: new Map(
     ['fsmap', 'fsmap.user', 'mdsmap', 'mdsmap.'].map((name) => [name, [{ service: 'mds', perms: 'r' }]]),
   ),
   subscribe: subscribeFsMap,
-  trimTo: ({ committed, options }) => {
+  trimTo: ({ services, options }) => {
     const epochsKept = BigInt(options.int('mon_max_mdsmap_epochs'))
-    const { lastCommitted } = committed.mdsmap
+    const { lastCommitted } = services.mdsmap
     const forceTrimTo = BigInt(options.int('mon_mds_force_trim_to'))
     const floor = forceTrimTo > 0n && forceTrimTo <= lastCommitted ? forceTrimTo : 0n
     return lastCommitted - epochsKept > floor ? lastCommitted - epochsKept : floor

@@ -20,7 +20,7 @@ export const subscribeFsMap = (
   session: Session,
   { what, start }: Subscription,
 ): SubscriptionReply | undefined => {
-  const map = visibleFsMap(context.committed.mdsmap.map, session)
+  const map = visibleFsMap(context.services.mdsmap.map, session)
   const message = buildMapMessage(context, session, what, map)
   if (message === undefined || message.epoch === 0 || BigInt(message.epoch) < start) return undefined
   return { messages: [message], next: BigInt(message.epoch) + 1n }

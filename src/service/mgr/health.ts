@@ -12,10 +12,10 @@ import type { Context } from '../contract.ts'
 import type { MgrPending } from './state.ts'
 
 export const mgrHealth = (context: Context, pending: MgrPending): HealthCheckMap => {
-  const { committed, options, monmap, now, steadyMs } = context
-  if (pending.map.activeGid !== 0n || countOsds(committed.osdmap.map) === 0) return NO_HEALTH_CHECKS
+  const { services, options, monmap, now, steadyMs } = context
+  if (pending.map.activeGid !== 0n || countOsds(services.osdmap.map) === 0) return NO_HEALTH_CHECKS
   if (now <= msOfUtime(monmap.created) + options.ms('mon_mgr_mkfs_grace')) return NO_HEALTH_CHECKS
-  const { inactiveSinceMs, everHadActive } = committed.mgr
+  const { inactiveSinceMs, everHadActive } = services.mgr
   const isOverdue =
     everHadActive &&
     inactiveSinceMs !== undefined &&

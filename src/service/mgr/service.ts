@@ -86,7 +86,7 @@ const createInitial = (context: Context): MgrPending => ({
 })
 
 const createPending = (context: Context, previous?: MgrPending): MgrPending => {
-  const { map } = context.committed.mgr
+  const { map } = context.services.mgr
   return {
     map: withReleaseDefaults({ ...map, epoch: map.epoch + 1 }, context.release),
     commandDescs: undefined,
@@ -146,8 +146,8 @@ export const mgrService: PaxosService<'mgr'> = {
   ...dispatchMessages({ MMgrBeacon: { update: prepareBeacon } }),
   tick,
   onActive,
-  describe: ({ committed, now }) => {
-    const { map } = committed.mgr
+  describe: ({ services, now }) => {
+    const { map } = services.mgr
     return `mgrmap e${map.epoch}: ${printMgrSummary(map, now)}`
   },
   subscriptions: new Map([
@@ -156,14 +156,14 @@ export const mgrService: PaxosService<'mgr'> = {
     ['mgrdigest', [READ_MON]],
   ]),
   subscribe: (context, _session, { what, start }) => {
-    const { map } = context.committed.mgr
+    const { map } = context.services.mgr
     return what !== 'mgrmap' || map.epoch === 0 || BigInt(map.epoch) < start
       ? undefined
       : { messages: [{ _tag: 'MMgrMap', map }], next: BigInt(map.epoch) + 1n }
   },
-  trimTo: ({ committed, options }) => {
+  trimTo: ({ services, options }) => {
     const epochsKept = BigInt(options.int('mon_max_mgrmap_epochs'))
-    const { lastCommitted } = committed.mgr
+    const { lastCommitted } = services.mgr
     return lastCommitted > epochsKept ? lastCommitted - epochsKept : 0n
   },
 }

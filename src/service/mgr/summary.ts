@@ -37,8 +37,8 @@ export const printMgrSummary = (map: MgrMap, now: number): string => {
 }
 
 /** The metadata that managers reported, sorted by name. Source: ceph src/mon/MgrMonitor.cc MgrMonitor::count_metadata. */
-export const daemonMetadata = ({ committed }: Context): ReadonlyMap<string, StringMap> => {
-  const { map, metadata } = committed.mgr
+export const daemonMetadata = ({ services }: Context): ReadonlyMap<string, StringMap> => {
+  const { map, metadata } = services.mgr
   const standbys = [...map.standbys.values()].map(({ name }) => name)
   const names = map.activeName === '' ? standbys : [map.activeName, ...standbys]
   return new Map(names.sort(byBytes).map((name) => [name, metadata.get(name) ?? new Map<string, string>()]))

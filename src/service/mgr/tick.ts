@@ -83,7 +83,7 @@ const dropRenamedModule = (mgr: MgrPending): MgrPending =>
 
 /** Whether the first manager of a new cluster is overdue, and the stored health checks do not report that yet. */
 const isFirstMgrOverdue = (context: Context, mgr: MgrPending): boolean => {
-  const { map, everHadActive } = context.committed.mgr
+  const { map, everHadActive } = context.services.mgr
   if (map.available || everHadActive || storedHealth(context.store, 'mgr').size > 0) return false
   return mgrHealth(context, mgr).size > 0
 }

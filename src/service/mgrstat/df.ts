@@ -36,9 +36,9 @@ interface ReportedPool {
 }
 
 /** The pools that the manager has reported on. */
-const reportedPools = ({ committed, release }: Context): readonly ReportedPool[] => {
-  const { map } = committed.osdmap
-  const { digest } = committed.mgrstat
+const reportedPools = ({ services, release }: Context): readonly ReportedPool[] => {
+  const { map } = services.osdmap
+  const { digest } = services.mgrstat
   return sortedEntries(map.pools, byBigint).flatMap(([id, pool]) => {
     const stat = digest.poolSums.get(Number(id))
     if (stat === undefined) return []
@@ -91,7 +91,7 @@ const poolJson = ({ id, name, pool, stat, usage }: ReportedPool, verbose: boolea
 }
 
 export const dfJson = (context: Context, verbose: boolean): JsonRecord => {
-  const { osdSum, osdSumByClass } = context.committed.mgrstat.digest
+  const { osdSum, osdSumByClass } = context.services.mgrstat.digest
   return {
     stats: {
       ...statsJson(osdSum.statfs),
@@ -176,7 +176,7 @@ const poolRow = ({ id, name, pool, stat, usage }: ReportedPool, verbose: boolean
 }
 
 export const printDf = (context: Context, verbose: boolean): string => {
-  const { osdSum, osdSumByClass } = context.committed.mgrstat.digest
+  const { osdSum, osdSumByClass } = context.services.mgrstat.digest
   const pools = reportedPools(context).map((reported) => poolRow(reported, verbose))
   const rows = sortedEntries(osdSumByClass, byBytes).map(([name, stat]) => rawRow(name, stat))
   return (

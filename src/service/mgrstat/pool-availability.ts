@@ -32,14 +32,14 @@ export const initialAvailability = (nowMs: number): PoolAvailability => {
 
 /** Returns the counters updated with the manager's reported digest. */
 export const updateAvailability = (
-  { now, options, committed }: Pick<Context, 'now' | 'options' | 'committed'>,
+  { now, options, services }: Pick<Context, 'now' | 'options' | 'services'>,
   before: PoolAvailabilities,
   { unavailablePgs = new Map() }: PgMapDigest,
 ): PoolAvailabilities => {
   // While tracking is off, time counts neither as uptime nor as downtime.
   if (!options.bool(TRACKING_OPTION))
     return before.size === 0 ? before : mapPools(before, (pool) => withoutElapsedTime(pool, now))
-  const { map }: { readonly map: OsdMap } = committed.osdmap
+  const { map }: { readonly map: OsdMap } = services.osdmap
   const updatedEntries = [...unavailablePgs].flatMap(([id, pgs]) => {
     const name = map.poolNames.get(id)
     if (name === undefined) return []

@@ -35,7 +35,7 @@ const ITEM_BYTES = 64
 
 /** Accepts reports only from the manager that is active in the map. */
 export const preprocessReport = (context: Context, request: Request, { gid }: MMonMgrReport): QueryResult => {
-  const { activeGid, activeName } = context.committed.mgr.map
+  const { activeGid, activeName } = context.services.mgr.map
   const id = daemonNameOf(request.session)
   // A manager that does not send its global id is recognized by its name.
   return activeGid !== 0n && id === activeName && (gid === 0n || gid === activeGid)

@@ -55,8 +55,8 @@ const updateFromPaxos = ({ store }: Context, state: MgrstatState): MgrstatState 
   return { firstCommitted: store.u64('mgrstat', 'first_committed'), lastCommitted, ...value.right }
 }
 
-const createPending = ({ committed, store }: Context): MgrstatPending => {
-  const { firstCommitted: _, lastCommitted, ...value } = committed.mgrstat
+const createPending = ({ services, store }: Context): MgrstatPending => {
+  const { firstCommitted: _, lastCommitted, ...value } = services.mgrstat
   return {
     ...value,
     version: lastCommitted + 1n,
@@ -90,8 +90,8 @@ const replyWith = (request: Request, message: Message): QueryResult => ({
 })
 /** Replies with the usage and free space of the whole cluster, or of one pool. */
 const handleStatfs = (context: Context, request: Request, m: MStatfs): QueryResult => {
-  const { digest, lastCommitted } = context.committed.mgrstat
-  const { map } = context.committed.osdmap
+  const { digest, lastCommitted } = context.services.mgrstat
+  const { map } = context.services.osdmap
   const pool = m.pool === undefined ? undefined : map.pools.get(m.pool)
   // The reply has no field for an error, so a request for a removed pool gets no reply.
   if (m.fsid !== context.fsid || (m.pool !== undefined && pool === undefined)) return ignoreRequest(request)
@@ -114,10 +114,10 @@ const handleStatfs = (context: Context, request: Request, m: MStatfs): QueryResu
 
 /** Replies with the statistics of the requested pools; unknown pools are omitted. */
 const handleGetPoolStats = (context: Context, request: Request, m: MGetPoolStats): QueryResult => {
-  const { digest, lastCommitted } = context.committed.mgrstat
+  const { digest, lastCommitted } = context.services.mgrstat
   if (m.fsid !== context.fsid) return ignoreRequest(request)
   const poolStats = m.pools.flatMap((name) => {
-    const id = poolIdOfName(context.committed.osdmap.map, name)
+    const id = poolIdOfName(context.services.osdmap.map, name)
     const stat = id === undefined ? undefined : digest.poolSums.get(Number(id))
     return stat === undefined ? [] : [[name, toBytes((w) => encodePoolStat(w, stat))] as const]
   })
@@ -150,7 +150,7 @@ export const mgrstatService: PaxosService<'mgrstat'> = {
   }),
   subscriptions: new Map([['servicemap', [READ_MON]]]),
   subscribe: (context, _session, { start }) => {
-    const { serviceMap } = context.committed.mgrstat
+    const { serviceMap } = context.services.mgrstat
     return BigInt(serviceMap.epoch) < start
       ? undefined
       : {
@@ -158,6 +158,6 @@ export const mgrstatService: PaxosService<'mgrstat'> = {
           next: BigInt(serviceMap.epoch) + 1n,
         }
   },
-  trimTo: ({ committed }) =>
-    committed.mgrstat.lastCommitted > VERSIONS_KEPT ? committed.mgrstat.lastCommitted - VERSIONS_KEPT : 0n,
+  trimTo: ({ services }) =>
+    services.mgrstat.lastCommitted > VERSIONS_KEPT ? services.mgrstat.lastCommitted - VERSIONS_KEPT : 0n,
 }

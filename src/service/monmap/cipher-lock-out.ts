@@ -19,15 +19,15 @@ import type { CommandReply, Context, Session } from '../contract.ts'
 import { printSender } from '../message/sender.ts'
 import { osdReleases, printOsdReleases } from '../osdmap/osd/release.ts'
 
-function* allKeys({ committed, monKeyring }: Context): Generator<KeyEntry> {
-  const { secrets } = committed.auth.keys
+function* allKeys({ services, monKeyring }: Context): Generator<KeyEntry> {
+  const { secrets } = services.auth.keys
   const auth = entryOf(monKeyring, MON_ENTITY)
   if (auth !== undefined && entryOf(secrets, MON_ENTITY) === undefined) yield { name: MON_ENTITY, auth }
   yield* secrets.values()
 }
 
-const checkServiceCipher = ({ committed }: Context): CommandReply => {
-  const tooOld = osdReleases(committed.osdmap.map).filter(({ release }) => release < RELEASE.squid)
+const checkServiceCipher = ({ services }: Context): CommandReply => {
+  const tooOld = osdReleases(services.osdmap.map).filter(({ release }) => release < RELEASE.squid)
   return tooOld.length === 0
     ? done()
     : failed(

@@ -94,16 +94,16 @@ export const proposeAddrChanges = (context: Context, pendings: ServicePendings):
 
 // Returns the OSDs that have sent no beacon yet; an OSD sends one in each new session. Source: ceph src/osd/OSD.cc OSD::ms_handle_connect.
 const osdsNotReconnected = (
-  { committed }: Context,
+  { services }: Context,
   { osdmap }: ServicePendings,
   osds: readonly number[],
 ): readonly number[] =>
-  osds.filter((osd) => osdExists(committed.osdmap.map, osd) && !osdmap.leaderState.osdEpochs.has(osd))
+  osds.filter((osd) => osdExists(services.osdmap.map, osd) && !osdmap.leaderState.osdEpochs.has(osd))
 
 const commitMoves = (context: Context, pendings: ServicePendings): UpdateResult => {
-  const { addrChanges, monmap, quorum, committed, store } = context
+  const { addrChanges, monmap, quorum, services, store } = context
   const previousRecord = readMoveRecord(store, earliestNow(context))
-  const { map } = committed.osdmap
+  const { map } = services.osdmap
   // As long as one member of the quorum keeps its address, all daemons and clients can still reach the quorum.
   const hasUnmovedMember = quorum.ranks.some((rank) => !addrChanges.has(monmap.ranks[rank] ?? ''))
   const osds = hasUnmovedMember

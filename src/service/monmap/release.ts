@@ -33,7 +33,7 @@ const advertisedRelease = ({ quorum, monmap, options }: Context): number =>
 
 /** Why the cluster must not rise to `release` yet; undefined if it may. */
 export const whyBlocked = (context: Context, release: number): string | undefined =>
-  whyOsdsBlock(context.committed.osdmap.map, context.release, release)
+  whyOsdsBlock(context.services.osdmap.map, context.release, release)
 
 export const warnOfBlockedRelease = (context: Context): UpdateResult | undefined => {
   const why = isFullQuorum(context) ? whyBlocked(context, advertisedRelease(context)) : undefined

@@ -70,7 +70,7 @@ const createInitial = (context: Context): MonmapPending => {
 }
 
 const createPending = (context: Context): MonmapPending => {
-  const { map } = context.committed.monmap
+  const { map } = context.services.monmap
   // Ceph's monitors shift their connectivity scores for each removed rank of each new epoch, so a rank must be listed only once.
   // Source: ceph src/mon/Monitor.cc notify_new_monmap.
   const removedRanks = new Set<number>()

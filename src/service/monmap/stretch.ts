@@ -46,12 +46,12 @@ export const siteProblem = (map: MonMap, tiebreaker: string, divider: string): C
  * Source: ceph src/mon/Monitor.cc Monitor::do_stretch_mode_election_work, trigger_degraded_stretch_mode.
  */
 export const memberProblem = (
-  { committed, monmap }: Context,
+  { services, monmap }: Context,
   map: MonMap,
   name: string,
 ): string | undefined => {
   if (!map.stretchModeEnabled) return undefined
-  const divider = dividingBucketTypeOf(committed.osdmap.map)
+  const divider = dividingBucketTypeOf(services.osdmap.map)
   const siteOf = (mon: string): string | undefined => map.mons.get(mon)?.crushLoc.get(divider)
   // After `monclave recover` or `restore`, the tiebreaker may be missing already.
   if (monmap.mons.has(map.tiebreakerMon) && !map.mons.has(map.tiebreakerMon))

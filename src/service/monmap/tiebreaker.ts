@@ -15,13 +15,13 @@ const refuse = (text: string): E.Either<CommandReply, never> => E.left(failed(ER
 
 /** Returns `named`, or if that is empty, the only monitor outside both sites. */
 export const chooseTiebreaker = (
-  { monmap, committed }: Context,
+  { monmap, services }: Context,
   named: string,
   divider: string,
 ): E.Either<CommandReply, string> => {
   if (named !== '' && !monmap.mons.has(named))
     return E.left(failed(ERRNO.ENOENT, `mon ${named} does not seem to exist`))
-  const { crush } = committed.osdmap.map
+  const { crush } = services.osdmap.map
   const type = [...crush.typeNames].find(([, name]) => name === divider)?.[0]
   if (type === undefined) return E.left(failed(ERRNO.ENOENT, `${divider} is not a valid crush bucket type`))
   const sites = bucketsOfType(crush, type)

@@ -136,7 +136,7 @@ export const prepareBeacon = (
   m: MNVMeofGwBeacon,
 ): UpdateResult => {
   const { session } = request
-  const group = context.committed.nvmeofgw.map.groups.get(groupKey(m))
+  const group = context.services.nvmeofgw.map.groups.get(groupKey(m))
   const committed = group?.gateways.get(m.id)
   const draft = new GroupDraft(context, pendings, m)
   const member = draft.member(m.id)

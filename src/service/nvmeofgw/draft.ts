@@ -106,7 +106,7 @@ export class GroupDraft {
     this.pending = nvmeofgw
     this.osdmap = osdmap
     this.before = groups.get(key) ?? { pool, group, epoch, gateways: new Map(), disasters: new Map() }
-    this.nextEpoch = (context.committed.nvmeofgw.map.groups.get(key) ?? this.before).epoch + 1
+    this.nextEpoch = (context.services.nvmeofgw.map.groups.get(key) ?? this.before).epoch + 1
     this.disasters = new Map(this.before.disasters)
     this.checkedMs = known?.checkedMs ?? context.steadyMs
     this.members = [...this.before.gateways].map(([id, gateway]) => ({

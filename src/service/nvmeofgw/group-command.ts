@@ -10,8 +10,8 @@ import { UNREADABLE } from './support.ts'
 export const GROUP = 'name=pool,type=CephString name=group,type=CephString'
 export const GATEWAY = `name=id,type=CephString ${GROUP}`
 
-export const checkReadable = ({ committed }: Context): CommandReply | undefined =>
-  committed.nvmeofgw.isUnreadable && failed(ERRNO.EOPNOTSUPP, UNREADABLE)
+export const checkReadable = ({ services }: Context): CommandReply | undefined =>
+  services.nvmeofgw.isUnreadable && failed(ERRNO.EOPNOTSUPP, UNREADABLE)
 
 export const READ = { service: 'nvmeofgw', since: RELEASE.tentacle, module: 'mon', perms: 'r' } as const
 export const WRITE = { ...READ, module: 'mgr', perms: 'rw', query: checkReadable } as const

@@ -60,11 +60,11 @@ const subscribersOf = memoize(({ groups }: NvmeofGwMap) => {
 })
 
 export const subscribe = (
-  { committed }: Context,
+  { services }: Context,
   session: Session,
   { start }: Subscription,
 ): SubscriptionReply | undefined => {
-  const { map } = committed.nvmeofgw
+  const { map } = services.nvmeofgw
   const found = subscribersOf(map).get(printAddrvec(addrsOf(session)))
   if (found === undefined || found[0].epoch < start) return undefined
   const [group, id, gateway] = found

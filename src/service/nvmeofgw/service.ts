@@ -33,8 +33,8 @@ const updateFromPaxos = ({ store }: Context, state: NvmeofgwState): NvmeofgwStat
     : { firstCommitted, lastCommitted, map: EMPTY_NVMEOF_GW_MAP, isUnreadable: true }
 }
 
-const createPending = ({ committed }: Context, previous?: NvmeofgwPending): NvmeofgwPending => {
-  const { map, lastCommitted } = committed.nvmeofgw
+const createPending = ({ services }: Context, previous?: NvmeofgwPending): NvmeofgwPending => {
+  const { map, lastCommitted } = services.nvmeofgw
   // After a proposal that was dropped, the in-memory state may assume blocklist entries that do not exist.
   const isIntact = previous?.map.epoch === map.epoch || previous?.map.groups === map.groups
   return {
@@ -73,9 +73,9 @@ export const nvmeofgwService: PaxosService<'nvmeofgw'> = {
   tick,
   subscriptions: new Map([['NVMeofGw', [READ_MON]]]),
   subscribe,
-  trimTo: ({ committed, options }) => {
+  trimTo: ({ services, options }) => {
     const epochsKept = BigInt(options.int('mon_max_nvmeof_epochs'))
-    const { lastCommitted } = committed.nvmeofgw
+    const { lastCommitted } = services.nvmeofgw
     return lastCommitted > epochsKept ? lastCommitted - epochsKept : 0n
   },
 }

@@ -39,7 +39,7 @@ const withFeatures = (context: Context, map: NvmeofGwMap): NvmeofGwMap =>
     : map
 
 export const tick = (context: Context, pendings: ServicePendings): UpdateResult | undefined => {
-  const { lastCommitted, isUnreadable } = context.committed.nvmeofgw
+  const { lastCommitted, isUnreadable } = context.services.nvmeofgw
   if (lastCommitted === 0n || isUnreadable) return undefined
   const { nvmeofgw, osdmap } = changeGroups(context, pendings, tickGroup)
   // Health checks are stored with a new version of the map.

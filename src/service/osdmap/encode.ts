@@ -46,7 +46,7 @@ import { withTiersUpdated } from './tier/tier-propagation.ts'
 
 /** Returns the store operations that commit `pending` as the next epoch, with `context.now` as its modification time. */
 export function* encodePending(context: Context, pending: OsdmapPending): StoreWork<readonly Op[]> {
-  const { map, creatingPgs } = context.committed.osdmap
+  const { map, creatingPgs } = context.services.osdmap
   const baseInc = yield* withCrushBytes(yield* withMkfsOsdMap(context, pending), pending, context.release)
   const passCost =
     map.osds.length + map.pgTemp.size + map.pgUpmapItems.size + itemsInBytes(baseInc.fullmap.length)

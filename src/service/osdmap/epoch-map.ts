@@ -62,7 +62,7 @@ export const withMapOfEpoch = (
   requestedEpoch: number | undefined,
   run: MapQuery,
 ): Output => {
-  const { map } = context.committed.osdmap
+  const { map } = context.services.osdmap
   const epoch = requestedEpoch ?? map.epoch
   if (epoch === map.epoch && epoch > 0)
     return run(map, () => expectDefined(fullMapBytes(context.store, epoch), `osdmap full_${epoch}`))

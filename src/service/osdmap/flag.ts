@@ -36,7 +36,7 @@ export const changeFlag = (
   flag: number,
   isSet: boolean,
 ): UpdateResult => {
-  const { flags } = context.committed.osdmap.map
+  const { flags } = context.services.osdmap.map
   const osdmap = withInc(pendings.osdmap, { newFlags: isSet ? flags | flag : flags & ~flag })
   const text = `${osdMapFlagNames(flag).join(',')} is ${isSet ? 'set' : 'unset'}`
   return prepared(request, { osdmap }, done(text))

@@ -74,7 +74,7 @@ export const changeFlags = (
   flags: number,
   isSet: boolean,
 ): UpdateResult => {
-  const { map } = context.committed.osdmap
+  const { map } = context.services.osdmap
   if (who.length === 0)
     return replied(request, failed(ERRNO.EINVAL, 'must specify at least one or more targets to set/unset'))
   const { osds, items, classes, text } = readTargets(map, who)

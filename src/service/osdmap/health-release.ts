@@ -62,9 +62,9 @@ const checkUpgradeFinished = (release: number, map: OsdMap): readonly Check[] =>
 }
 
 /** Whether OSD_UPGRADE_FINISHED has become due without a new osdmap, because the cluster's release has risen. */
-export const lacksUpgradeWarning = ({ release, committed, store }: Context): boolean =>
-  committed.osdmap.map.requireOsdRelease < release &&
-  checkUpgradeFinished(release, committed.osdmap.map).some(
+export const lacksUpgradeWarning = ({ release, services, store }: Context): boolean =>
+  services.osdmap.map.requireOsdRelease < release &&
+  checkUpgradeFinished(release, services.osdmap.map).some(
     ([code]) => !storedHealth(store, 'osdmap').has(code),
   )
 

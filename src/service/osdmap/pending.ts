@@ -28,7 +28,7 @@ export const ratioOption = (options: OptionsView, name: string): number => {
 
 /** Creates an empty pending change. It only sets the full ratios that the map lacks, from the options. */
 export const createPending = (context: Context, previous?: OsdmapPending): OsdmapPending => {
-  const { map } = context.committed.osdmap
+  const { map } = context.services.osdmap
   const empty = emptyIncremental(context.fsid, map.epoch + 1, UTIME_ZERO)
   return {
     _service: 'osdmap',
@@ -68,7 +68,7 @@ export const withLeaderState = (pending: OsdmapPending, leaderState: OsdLeaderSt
 
 /** Restores the in-memory state from an earlier term as leader, so that frequent elections do not block osdmap trimming. */
 export const withRetainedLeaderState = (
-  { committed, steadyMs }: Context,
+  { services, steadyMs }: Context,
   pending: OsdmapPending,
   retainedState: RetainedLeaderState | undefined,
 ): OsdmapPending =>
@@ -78,14 +78,14 @@ export const withRetainedLeaderState = (
         pending,
         updateLeaderStateForMap(
           { ...newOsdLeaderState(steadyMs), ...retainedState },
-          committed.osdmap.map,
+          services.osdmap.map,
           steadyMs,
         ),
       )
 
 /** The pool `id` as it will be in the next epoch; throws if the pool does not exist. */
 export const nextPool = (context: Context, pending: OsdmapPending, id: bigint): Pool =>
-  expectDefined(pending.inc.newPools.get(id) ?? context.committed.osdmap.map.pools.get(id), `pool ${id}`)
+  expectDefined(pending.inc.newPools.get(id) ?? context.services.osdmap.map.pools.get(id), `pool ${id}`)
 
 /** The CRUSH map as it will be in the next epoch. Source: OSDMonitor::_get_pending_crush. */
 export const nextCrush = (map: OsdMap, pending: OsdmapPending): CrushMap => pending.crush ?? map.crush

@@ -10,8 +10,8 @@ import type { Context } from '../contract.ts'
 import { manifestOp, pinnedEpochs, type PinnedEpochs } from './manifest.ts'
 
 // The newest epoch that may be pinned: the mon_min_osdmap_epochs epochs after it keep their full maps.
-const lastToPin = ({ committed, options }: Context): bigint =>
-  committed.osdmap.lastCommitted - BigInt(options.int('mon_min_osdmap_epochs'))
+const lastToPin = ({ services, options }: Context): bigint =>
+  services.osdmap.lastCommitted - BigInt(options.int('mon_min_osdmap_epochs'))
 
 const intervalOf = ({ options }: Context): bigint => BigInt(options.int('mon_osdmap_full_prune_interval'))
 
@@ -30,7 +30,7 @@ const isPruningEnabled = ({ options }: Context): boolean => {
 export const shouldPrune = (context: Context): boolean => {
   if (!isPruningEnabled(context)) return false
   const last = lastToPin(context)
-  const { firstCommitted } = context.committed.osdmap
+  const { firstCommitted } = context.services.osdmap
   if (last <= firstCommitted) return false
   if (last - firstCommitted < BigInt(context.options.int('mon_osdmap_full_prune_min'))) return false
   const lastPinned = pinnedEpochs(context.store).at(-1) ?? 0n
@@ -40,10 +40,10 @@ export const shouldPrune = (context: Context): boolean => {
 /** Erases at most mon_osdmap_full_prune_txsize full maps, and pins the epochs whose full maps are kept. */
 export const pruneOps = (context: Context): readonly Op[] => {
   if (!shouldPrune(context)) return []
-  const { store, options, committed } = context
+  const { store, options, services } = context
   const [interval, last] = [intervalOf(context), lastToPin(context)]
   const previouslyPinned = pinnedEpochs(store)
-  const pinned = previouslyPinned.length === 0 ? [committed.osdmap.firstCommitted] : [...previouslyPinned]
+  const pinned = previouslyPinned.length === 0 ? [services.osdmap.firstCommitted] : [...previouslyPinned]
   const intervals = Math.floor(options.int('mon_osdmap_full_prune_txsize') / Number(interval - 1n))
   const ops: Op[] = []
   for (let i = 0; i < intervals; i++) {

@@ -47,7 +47,7 @@ export const markSilentDown = (
   effects: readonly ServiceEffect[],
 ): { readonly pending: OsdmapPending; readonly effects: readonly ServiceEffect[] } => {
   const { options, steadyMs } = context
-  const { map } = context.committed.osdmap
+  const { map } = context.services.osdmap
   const { leaderState, inc } = pending
   const grace = osdGrace(context, leaderState)
   const newOsds: number[] = []
@@ -93,7 +93,7 @@ const handedOverOsds = (map: OsdMap): readonly number[] =>
 
 export const reportTimers: ServiceTimers = {
   running: (context, { osdmap: { leaderState } }) => {
-    const { map } = context.committed.osdmap
+    const { map } = context.services.osdmap
     const grace = osdGrace(context, leaderState)
     return handedOverOsds(map).flatMap((osd) => {
       const beacon = leaderState.beacons.get(osd)
@@ -101,7 +101,7 @@ export const reportTimers: ServiceTimers = {
     })
   },
   resume: (context, pendings, inherited) => {
-    const { map } = context.committed.osdmap
+    const { map } = context.services.osdmap
     const beacons = new Map(
       handedOverOsds(map).map((osd) => [
         osd,

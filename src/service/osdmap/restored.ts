@@ -98,9 +98,9 @@ export const removeObsoleteMarkers = (
   context: Context,
   pendings: ServicePendings,
 ): UpdateResult | undefined => {
-  const { store, monmap, committed, options } = context
+  const { store, monmap, services, options } = context
   if (monmap.epoch < RESTORED_EPOCH_MIN) return undefined
-  const { map, firstCommitted } = committed.osdmap
+  const { map, firstCommitted } = services.osdmap
   const isWaiting = hasRestoreMarker(context, UNCONFIRMED_KEY)
   const accepted = acceptedOsds(options)
   const unconfirmedOsds = markedOsds(store, UNCONFIRMED_OSD_PREFIX, MARKERS_PER_TICK_MAX)

@@ -24,7 +24,7 @@ export const subscribeOsdmap = (
   { start, onetime }: Subscription,
 ): SubscriptionReply | undefined => {
   const { features } = session
-  const { lastCommitted, map } = context.committed.osdmap
+  const { lastCommitted, map } = context.services.osdmap
   if (lastCommitted === 0n || start > lastCommitted) return undefined
   if (areMapsWithheld(context, session)) return undefined
   // Pre-Nautilus clients may skip epochs, so they get the newest full map. Ceph re-encodes incrementals for them, which saves little.
@@ -98,7 +98,7 @@ const totalMapBytes = (messages: readonly MOSDMap[]): number =>
 // Returns the messages for a request, from the cache if possible. After a commit or a power failure, thousands of subscribers need the
 // same maps, so they share one message, which is encoded once.
 const getCachedMaps = (source: MapSource, mapRequest: MapRequest): MapsReply => {
-  const cache = replyCache(source.context.committed.osdmap)
+  const cache = replyCache(source.context.services.osdmap)
   const { replies } = cache
   const cacheKey = `${mapRequest.start} ${mapRequest.splitEpoch} ${source.missingFeatures}`
   let reply = replies.get(cacheKey)
@@ -119,7 +119,7 @@ const getCachedMaps = (source: MapSource, mapRequest: MapRequest): MapsReply => 
 }
 
 const mapMessage = (context: Context, maps: Partial<Pick<MOSDMap, 'fulls' | 'incrementals'>>): MOSDMap => {
-  const { firstCommitted, lastCommitted } = context.committed.osdmap
+  const { firstCommitted, lastCommitted } = context.services.osdmap
   return {
     _tag: 'MOSDMap',
     fsid: context.fsid,
@@ -132,7 +132,7 @@ const mapMessage = (context: Context, maps: Partial<Pick<MOSDMap, 'fulls' | 'inc
 }
 
 const readFullMap = ({ context, missingFeatures }: MapSource, epoch: number): Buffer => {
-  const { map } = context.committed.osdmap
+  const { map } = context.services.osdmap
   return reencodeFullMap(
     expectDefined(fullMapBytes(context.store, epoch, map), `osdmap full_${epoch}`),
     missingFeatures,
@@ -146,7 +146,7 @@ const readIncremental = ({ context, missingFeatures }: MapSource, epoch: number)
 }
 
 const latestFullMessage = (source: MapSource): MOSDMap => {
-  const epoch = Number(source.context.committed.osdmap.lastCommitted)
+  const epoch = Number(source.context.services.osdmap.lastCommitted)
   return mapMessage(source.context, { fulls: new Map([[epoch, readFullMap(source, epoch)]]) })
 }
 
@@ -156,8 +156,8 @@ const latestFullMessage = (source: MapSource): MOSDMap => {
  */
 const mapsFrom = (source: MapSource, { start, splitEpoch }: MapRequest): readonly MOSDMap[] => {
   const { context } = source
-  const first = Number(context.committed.osdmap.firstCommitted)
-  const last = Number(context.committed.osdmap.lastCommitted)
+  const first = Number(context.services.osdmap.firstCommitted)
+  const last = Number(context.services.osdmap.lastCommitted)
   const mapsPerMessage = Math.max(1, context.options.int('osd_map_message_max'))
   const messages: MOSDMap[] = []
   let epoch = start
@@ -204,7 +204,7 @@ export const mapsOfRanges = (
   full: readonly [first: number, last: number],
   inc: readonly [first: number, last: number],
 ): MOSDMap => {
-  const { firstCommitted, lastCommitted, map } = context.committed.osdmap
+  const { firstCommitted, lastCommitted, map } = context.services.osdmap
   const source = { context, missingFeatures: missingMapFeatures(map.requireOsdRelease, features) }
   let mapsLeft = context.options.int('osd_map_message_max')
   let bytesLeft = context.options.int('osd_map_message_max_bytes')

@@ -15,7 +15,7 @@ import { fullMapBytes } from './version.ts'
  */
 export const trimTo = (context: Context, pending?: OsdmapPending): bigint => {
   const { options } = context
-  const { creatingPgs, map, firstCommitted, lastCommitted } = context.committed.osdmap
+  const { creatingPgs, map, firstCommitted, lastCommitted } = context.services.osdmap
   if (context.quorum.ranks.length === 0 || creatingPgs.pgs.size > 0 || pending === undefined) return 0n
   if (options.bool('mon_debug_block_osdmap_trim') || shouldPrune(context)) return 0n
   const forcedEpoch = BigInt(options.int('mon_osd_force_trim_to'))
@@ -38,7 +38,7 @@ export const trimExtra = (context: Context, _from: bigint, to: bigint): readonly
     put(
       'osdmap',
       `full_${to}`,
-      expectDefined(fullMapBytes(store, Number(to), context.committed.osdmap.map), `osdmap full_${to}`),
+      expectDefined(fullMapBytes(store, Number(to), context.services.osdmap.map), `osdmap full_${to}`),
     ),
     ...(firstPinned !== undefined && to > firstPinned ? [manifestOp(pinnedAfterTrim(pinned, to))] : []),
   ]

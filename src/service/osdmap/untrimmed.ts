@@ -19,19 +19,19 @@ const LISTED_MAX = 10
 /** The causes that block osdmap trimming: an option, PGs being created, PGs without a beacon, a lagging OSD, PGs that are not clean. */
 export const TRIM_BLOCKER_KINDS = ['option', 'creating', 'unreported', 'osd', 'unclean'] as const
 type TrimBlockers = Readonly<Partial<Record<(typeof TRIM_BLOCKER_KINDS)[number], readonly string[]>>>
-type OptionsAndCommitted = Pick<Context, 'options' | 'committed'>
+type OptionsAndServices = Pick<Context, 'options' | 'services'>
 
 export const countKeptOsdmaps = ({
   firstCommitted,
   lastCommitted,
-}: OptionsAndCommitted['committed']['osdmap']): number =>
+}: OptionsAndServices['services']['osdmap']): number =>
   lastCommitted === 0n ? 0 : Number(lastCommitted - firstCommitted) + 1
 
 export const checkUntrimmedMaps = (
   context: Context,
   leaderState: OsdLeaderState,
 ): readonly (readonly [code: string, check: HealthCheck])[] => {
-  const { osdmap } = context.committed
+  const { osdmap } = context.services
   const keptCount = countKeptOsdmaps(osdmap)
   if (keptCount <= EPOCHS_FACTOR_MAX * context.options.int('mon_min_osdmap_epochs')) return []
   const detail = Object.values(explainUntrimmedMaps(context, leaderState)).flat()
@@ -42,13 +42,13 @@ export const checkUntrimmedMaps = (
 
 /** Messages that explain why the oldest epochs are kept; empty when they are about to be trimmed. The conditions are those of trim.ts. */
 export const explainUntrimmedMaps = (
-  facts: OptionsAndCommitted,
+  facts: OptionsAndServices,
   leaderState: OsdLeaderState,
 ): TrimBlockers => {
-  const { options, committed } = facts
-  const { map, firstCommitted } = committed.osdmap
+  const { options, services } = facts
+  const { map, firstCommitted } = services.osdmap
   const trimMin = options.int('paxos_service_trim_min')
-  if (countKeptOsdmaps(committed.osdmap) <= options.int('mon_min_osdmap_epochs') + trimMin) return {}
+  if (countKeptOsdmaps(services.osdmap) <= options.int('mon_min_osdmap_epochs') + trimMin) return {}
   if (options.bool('mon_debug_block_osdmap_trim')) return { option: ['mon_debug_block_osdmap_trim is set'] }
   const creating = describeCreatingPools(facts, map)
   if (creating.length > 0) return { creating }
@@ -64,9 +64,9 @@ export const explainUntrimmedMaps = (
 
 const nameOf = (map: OsdMap, pool: bigint): string => map.poolNames.get(pool) ?? pool.toString()
 
-const describeCreatingPools = ({ committed }: OptionsAndCommitted, map: OsdMap): readonly string[] => {
+const describeCreatingPools = ({ services }: OptionsAndServices, map: OsdMap): readonly string[] => {
   const counts = new Map<bigint, number>()
-  for (const pg of committed.osdmap.creatingPgs.pgs.keys())
+  for (const pg of services.osdmap.creatingPgs.pgs.keys())
     counts.set(poolOfPgKey(pg), (counts.get(poolOfPgKey(pg)) ?? 0) + 1)
   return sortedEntries(counts, byBigint).map(
     ([pool, count]) => `pool '${nameOf(map, pool)}': ${count} placement groups are still being created`,

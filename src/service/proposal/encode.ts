@@ -13,7 +13,7 @@ import type { ServiceName, Context } from '../contract.ts'
 /** Writes `<service>/last_committed`, and also first_committed for the service's first version. */
 export const putLastCommitted = (context: Context, service: ServiceName, version: bigint): readonly Op[] => [
   putU64(service, 'last_committed', version),
-  ...(context.committed[service].firstCommitted === 0n ? [putU64(service, 'first_committed', version)] : []),
+  ...(context.services[service].firstCommitted === 0n ? [putU64(service, 'first_committed', version)] : []),
 ]
 
 /** Writes `bytes` to `<service>/<version>`, and then updates the version counters. */
@@ -49,11 +49,11 @@ export const putNoHealth = ({ release }: Context, service: ServiceName): readonl
  * Source: ceph src/mon/PaxosService.cc PaxosService::should_stash_full.
  */
 export const shouldStashFull = (context: Context, service: ServiceName, trimTo: bigint): boolean => {
-  const { store, options, committed } = context
+  const { store, options, services } = context
   const latestFull = store.u64(service, 'full_latest')
   return (
     latestFull === 0n ||
     (trimTo > 0n && latestFull <= trimTo) ||
-    committed[service].lastCommitted - latestFull > BigInt(options.int('paxos_stash_full_interval'))
+    services[service].lastCommitted - latestFull > BigInt(options.int('paxos_stash_full_interval'))
   )
 }

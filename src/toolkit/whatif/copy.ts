@@ -54,7 +54,7 @@ import type { Setting, Snapshot } from './dumps.ts'
 /** A command as clients send it: its prefix and its arguments. */
 export type CommandJson = Readonly<Record<string, unknown>>
 
-export const mapOf = (copy: Context): OsdMap => copy.committed.osdmap.map
+export const mapOf = (copy: Context): OsdMap => copy.services.osdmap.map
 
 /** The Ceph release whose behaviour the copy follows: `min_mon_release`, or `require_osd_release` without a monmap; at least Pacific. */
 const releaseOfSnapshot = ({ map, monmap }: Snapshot): number =>
@@ -125,7 +125,7 @@ export const createClusterCopy = (snapshot: Snapshot, settings: readonly Setting
       monFeatures,
       minRelease: release,
     },
-    committed: {
+    services: {
       ...INITIAL_SERVICES,
       osdmap: { ...osdmap, ...versions, map, creatingPgs: allPoolsCreated(map) },
       monmap: { ...INITIAL_SERVICES.monmap, map: monmap },
@@ -143,14 +143,14 @@ const FULL_MAPS_MAX = 64
 /** Commits `pending` as the next epoch. New PGs count as created at once. */
 const commitEpoch = (copy: Context, pending: OsdmapPending): Context => {
   const ops = finishWorkOn(copy.store, encodePending(copy, pending))
-  const { firstCommitted } = copy.committed.osdmap
+  const { firstCommitted } = copy.services.osdmap
   const expired = pending.inc.epoch - FULL_MAPS_MAX
   const store = copy.store.apply(
     transactionOf(expired > firstCommitted ? [...ops, erase('osdmap', `full_${expired}`)] : ops),
   )
-  const state = updateFromPaxos({ store }, copy.committed.osdmap)
+  const state = updateFromPaxos({ store }, copy.services.osdmap)
   const osdmap = { ...state, firstCommitted, creatingPgs: allPoolsCreated(state.map) }
-  return { ...copy, store, committed: { ...copy.committed, osdmap } }
+  return { ...copy, store, services: { ...copy.services, osdmap } }
 }
 
 /** Commits `change` as a new osdmap epoch, without a command. For changes that OSDs or the manager would request in a real cluster. */

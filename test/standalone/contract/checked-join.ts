@@ -59,7 +59,7 @@ export const withCheckedJoins = (run: () => void): number => {
   let shared = 0
   const checkedJoin: typeof join = (context, working, step, author) => {
     const joined = join(context, working, step, author)
-    const committed = context.committed.osdmap.map
+    const committed = context.services.osdmap.map
     if (joined === undefined || working.state.map === committed) return joined
     shared++
     const { inc, crush } = joined.pending

@@ -35,7 +35,7 @@ describe('each service of a quorum, after several services have committed change
 
   for (const name of SERVICE_ORDER) {
     it(`${name}: its state is the same object when the store has nothing new`, () => {
-      const state = context.committed[name]
+      const state = context.services[name]
       assert.equal(updated(context, name, state), state)
     })
 

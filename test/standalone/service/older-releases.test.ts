@@ -50,7 +50,7 @@ describe('release 19', () => {
     const { map } = harness.state
     const pools = new Map([...map.pools].map(([id, pool]) => [id, { ...pool, peeringCrushBucketCount: 2 }]))
     const osdmap = { ...harness.state, map: { ...map, pools } }
-    harness.context = { ...harness.context, committed: { ...harness.context.committed, osdmap } }
+    harness.context = { ...harness.context, services: { ...harness.context.services, osdmap } }
     assert.equal(harness.command({ prefix: 'osd pool stretch unset', pool: 'p' }).code, 0)
     const pool = harness.state.map.pools.get(1n)
     assert.deepEqual([pool?.peeringCrushBucketCount, pool?.size], [0, 3])
@@ -60,7 +60,7 @@ describe('release 19', () => {
     const isVeryOld = [squid, tentacle].map((release) => {
       const harness = withOsdsUp(1)
       const osdmap = { ...harness.state, map: { ...harness.state.map, requireOsdRelease: release - 3 } }
-      harness.context = { ...harness.context, release, committed: { ...harness.context.committed, osdmap } }
+      harness.context = { ...harness.context, release, services: { ...harness.context.services, osdmap } }
       return harness.command({ prefix: 'osd require-osd-release', release: 'reef' }).text.includes('very old')
     })
     assert.deepEqual(isVeryOld, [true, false])

@@ -58,9 +58,9 @@ export class SmallMonitor<N extends (typeof NAMES)[number]> extends Harness<N> {
   }
 
   override commit(ops: readonly Op[]): void {
-    const before = this.context.committed.logm
+    const before = this.context.services.logm
     super.commit(ops)
-    if (this.context.committed.logm !== before)
+    if (this.context.services.logm !== before)
       this.effects.push(...(SERVICES.logm.afterRefresh?.(this.context, before) ?? []))
   }
 }

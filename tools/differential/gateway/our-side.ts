@@ -42,7 +42,7 @@ export class OurSide extends GatewaySide {
   }
 
   get blocklist(): readonly string[] {
-    return [...this.harness.context.committed.osdmap.map.blocklist.keys()].map((key) =>
+    return [...this.harness.context.services.osdmap.map.blocklist.keys()].map((key) =>
       printAddrNoType(addrOfKey(key)),
     )
   }
@@ -55,7 +55,7 @@ export class OurSide extends GatewaySide {
   adopt(map: NvmeofGwMap, osdEpoch: number, { gateways }: GatewaySide): void {
     const { harness } = this
     harness.propose({ ...harness.pending, map: { ...map, epoch: harness.pending.map.epoch } })
-    while (harness.context.committed.osdmap.map.epoch < osdEpoch)
+    while (harness.context.services.osdmap.map.epoch < osdEpoch)
       harness.commit(pendingOps(osdmapService, harness.context, this.draft.osdmap))
     for (const [n, gateway] of gateways) Object.assign(this.gateway(n), structuredClone(gateway))
   }

@@ -87,7 +87,7 @@ export const testContext = (states: Partial<ServiceStates>, changes: Partial<Con
     metadata: new Map(),
   },
   // The states of services that the test leaves out are never read.
-  committed: states as ServiceStates,
+  services: states as ServiceStates,
   globalIds: { lastAllocated: 4096n, max: 14096n },
   release: RELEASE.pacific,
   ...changes,
@@ -135,7 +135,7 @@ export class Harness<N extends ServiceName> {
   }
 
   get state(): ServiceStates[N] {
-    return this.context.committed[this.service.name]
+    return this.context.services[this.service.name]
   }
 
   /** The pending value with which the service's next update begins. */
@@ -165,10 +165,7 @@ export class Harness<N extends ServiceName> {
     this.context = { ...this.context, store: this.context.store.apply(transactionOf(ops)) }
     const changes = withChanges(NO_CHANGES, ops)
     for (const name of this.committedNames)
-      this.setState(
-        name,
-        serviceOf(name).updateFromPaxos(this.context, this.context.committed[name], changes),
-      )
+      this.setState(name, serviceOf(name).updateFromPaxos(this.context, this.context.services[name], changes))
   }
 
   /** Runs a command given as the JSON that clients send, commits its changes, and returns the reply. */
@@ -276,7 +273,7 @@ export class Harness<N extends ServiceName> {
   }
 
   private setState(name: ServiceName, state: ServiceStates[ServiceName]): void {
-    this.context = { ...this.context, committed: { ...this.context.committed, [name]: state } }
+    this.context = { ...this.context, services: { ...this.context.services, [name]: state } }
   }
 }
 

@@ -21,17 +21,13 @@ const REMEMBERED: { readonly [N in ServiceName]?: Partial<ServiceStates[N]> } = 
 
 export const assertAsInStore = (context: Context, name: ServiceName): void => {
   const read = fromScratch(context, name)
-  assert.deepEqual(
-    { ...read, ...REMEMBERED[name] },
-    { ...context.committed[name], ...REMEMBERED[name] },
-    name,
-  )
+  assert.deepEqual({ ...read, ...REMEMBERED[name] }, { ...context.services[name], ...REMEMBERED[name] }, name)
 }
 
 const fromScratch = <N extends ServiceName>(context: Context, name: N): ServiceStates[N] => {
   const { initial, updateFromPaxos } = SERVICES[name]
   return updateFromPaxos(
-    { ...context, committed: { ...context.committed, [name]: initial } },
+    { ...context, services: { ...context.services, [name]: initial } },
     initial,
     'everything',
   )

@@ -16,8 +16,8 @@ export const GROUP = { pool: 'p', group: 'g' }
 export const freshGateways = (changes: Partial<Context> = {}): Harness<'nvmeofgw'> => {
   const { context } = freshOsdmap({ release: RELEASE.tentacle, ...changes })
   const quorum = { ...context.quorum, monFeatures: MON_FEATURE.nvmeofBeaconDiff }
-  const committed = { ...context.committed, nvmeofgw: nvmeofgwService.initial }
-  const harness = new Harness(nvmeofgwService, { ...context, quorum, committed }, ['osdmap'])
+  const services = { ...context.services, nvmeofgw: nvmeofgwService.initial }
+  const harness = new Harness(nvmeofgwService, { ...context, quorum, services }, ['osdmap'])
   harness.propose(nvmeofgwService.createInitial(harness.context))
   harness.keepsLeaderState = true
   return harness

@@ -16,8 +16,8 @@ import { clientAddrsOf } from '../simulated/large-cluster.ts'
 import { COMMANDS, MESSAGES } from './requests.ts'
 import { STEPS } from './scene.ts'
 
-const requestOf = ({ committed, release, fsid }: Context, name: string, i: number): Request => {
-  const { map } = committed.osdmap
+const requestOf = ({ services, release, fsid }: Context, name: string, i: number): Request => {
+  const { map } = services.osdmap
   const sent = MESSAGES[name]?.(i, map)
   if (sent !== undefined) {
     const [osd, message] = sent

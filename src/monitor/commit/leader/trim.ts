@@ -24,7 +24,7 @@ const serviceTrimOps = <N extends ServiceName>(
   name: N,
 ): readonly Op[] => {
   const service = SERVICES[name]
-  const { firstCommitted } = context.committed[name]
+  const { firstCommitted } = context.services[name]
   const trimTarget = service.trimTo?.(context, pendings?.[name]) ?? 0n
   const count = trimCount(context.options, trimTarget - firstCommitted)
   if (firstCommitted === 0n || count <= 0n) return []

@@ -17,7 +17,7 @@ import { osdMapSummaryJson, printOsdMapSummary } from '#service/osdmap/summary.t
 import { quorumAgeSeconds, quorumNames } from './mon-status.ts'
 
 export const clusterStatusJson = (state: MonitorState, context: Context, session: Session): JsonRecord => {
-  const { osdmap, mgr, mgrstat, mdsmap } = context.committed
+  const { osdmap, mgr, mgrstat, mdsmap } = context.services
   return {
     fsid: context.fsid,
     health: healthJson(healthOf(context), false),
@@ -46,7 +46,7 @@ const SECTION_BREAK = '\n \n'
 const NAME_WIDTH_MIN = 3
 
 export const printClusterStatus = (state: MonitorState, context: Context, session: Session): string => {
-  const { osdmap, mgr, mgrstat, mdsmap } = context.committed
+  const { osdmap, mgr, mgrstat, mdsmap } = context.services
   const width = Math.max(
     NAME_WIDTH_MIN,
     ...[...mgrstat.serviceMap.services.keys()].map((name) => name.length),

@@ -17,7 +17,7 @@ export const monMetadataOf = (
 ): readonly (readonly [string, ReadonlyMap<string, string>])[] =>
   context.monmap.ranks.map((name, rank) => [
     name,
-    context.committed.monmap.metadata.get(rank) ?? new Map<string, string>(),
+    context.services.monmap.metadata.get(rank) ?? new Map<string, string>(),
   ])
 
 export const monMetadataJson = (context: Context): readonly Json[] =>
@@ -36,14 +36,14 @@ export const countMons = (context: Context, property: string): ReadonlyMap<strin
 export function* versionsJson(context: Context): StoreWork<Json> {
   const property = 'ceph_version'
   const mon = countMons(context, property)
-  const mgr = new Map(countMetadata(context.committed.mgr.metadata.values(), property))
+  const mgr = new Map(countMetadata(context.services.mgr.metadata.values(), property))
   const osd = yield* countOsdMetadata(context, property)
-  const mds = new Map(countMetadata(context.committed.mdsmap.metadata.values(), property))
+  const mds = new Map(countMetadata(context.services.mdsmap.metadata.values(), property))
   // From Reef on, kinds of daemons that the cluster does not have are omitted.
   const coreKinds = Object.entries({ mon, mgr, osd, mds }).filter(
     ([, counts]) => context.release < SINCE.versionsWithoutEmpty || counts.size > 0,
   )
-  const otherKinds = otherServices(context.committed.mgrstat.serviceMap)
+  const otherKinds = otherServices(context.services.mgrstat.serviceMap)
     .filter(([name]) => name !== 'nvmeof' || context.release < SINCE.versionsWithoutNvmeof)
     .map(([name, { daemons }]) => {
       const metadata = [...daemons.values()].map((daemon) => daemon.metadata)
@@ -74,18 +74,18 @@ export function* nodesJson(context: Context, type: string): StoreWork<Json | und
   const mon = groupByHost(monMetadataOf(context))
   const isListed = (id: number): boolean =>
     context.release < SINCE.nodesWithoutDestroyed ||
-    (osdOf(context.committed.osdmap.map, id).state & OSD_STATE.DESTROYED) === 0
+    (osdOf(context.services.osdmap.map, id).state & OSD_STATE.DESTROYED) === 0
   const osdNames = groupByHost(
     [...(yield* metadataOfOsds(context, 'hostname'))]
       .filter(([id]) => isListed(id))
       .map(([id, fields]) => [String(id), fields] as const),
   )
   const osd = new Map([...osdNames].map(([host, ids]) => [host, ids.map(Number)]))
-  const mgr = groupByHost(context.committed.mgr.metadata)
+  const mgr = groupByHost(context.services.mgr.metadata)
   const mds = groupByHost(
-    allDaemons(context.committed.mdsmap.map).map(({ gid, name }) => [
+    allDaemons(context.services.mdsmap.map).map(({ gid, name }) => [
       name,
-      context.committed.mdsmap.metadata.get(gid) ?? new Map<string, string>(),
+      context.services.mdsmap.metadata.get(gid) ?? new Map<string, string>(),
     ]),
   )
   switch (type) {

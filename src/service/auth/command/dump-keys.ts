@@ -57,10 +57,10 @@ export const authDumpKeys = serviceCommand({
   module: 'auth',
   perms: 'rwx',
   since: RELEASE.squid,
-  query: ({ committed }, _request, command) => {
+  query: ({ services }, _request, command) => {
     if (!wantsJson(command))
       return failed(ERRNO.EINVAL, 'format type "plain" not supported by this command; try json')
-    const { version, rotatingVersion, secrets, rotating } = committed.auth.keys
+    const { version, rotatingVersion, secrets, rotating } = services.auth.keys
     const reply = jsonOutput(command, {
       data: {
         version,

@@ -18,7 +18,7 @@ export const authExport = serviceCommand({
   perms: 'rx',
   query: (context, _request, command) =>
     queryEntity(command.args.entity ?? '', (name) => {
-      const { secrets } = context.committed.auth.keys
+      const { secrets } = context.services.auth.keys
       const auth = name === undefined ? undefined : entryOf(secrets, name)
       if (name !== undefined && auth === undefined)
         return failed(ERRNO.ENOENT, `no key for auth(key=${printCryptoKey(NO_KEY)})`)

@@ -61,9 +61,9 @@ const flagsProblem = (flags: string, release: number): string | undefined => {
 }
 
 /** The clause that restricts a capability to the file system; empty for all file systems. */
-const fsNameClause = ({ committed }: Context, filesystem: string): E.Either<CommandReply, string> => {
+const fsNameClause = ({ services }: Context, filesystem: string): E.Either<CommandReply, string> => {
   if (filesystem === '*' || filesystem === 'all') return E.right('')
-  const isExisting = [...committed.mdsmap.map.filesystems.values()].some(
+  const isExisting = [...services.mdsmap.map.filesystems.values()].some(
     ({ mdsMap }) => mdsMap.fsName === filesystem,
   )
   return isExisting

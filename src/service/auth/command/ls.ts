@@ -30,7 +30,7 @@ export const authLs = serviceCommand({
   module: 'auth',
   perms: 'rx',
   query: (context, _request, command) => {
-    const entries = entriesInOrder(context.committed.auth.keys.secrets)
+    const entries = entriesInOrder(context.services.auth.keys.secrets)
     if (wantsJson(command)) {
       const json = mapWorkResult(mapItems(entries, jsonWithoutPendingKey), (all) =>
         all.length === 0 ? {} : { auth_dump: all },

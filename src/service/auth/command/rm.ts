@@ -19,7 +19,7 @@ export const authRm = serviceCommand({
   update: (context, { auth: pending }, request, { args }) => {
     const entity = parseEntityArg(args.entity)
     if (E.isLeft(entity)) return entity
-    if (entryOf(context.committed.auth.keys.secrets, entity.right) === undefined)
+    if (entryOf(context.services.auth.keys.secrets, entity.right) === undefined)
       return replied(
         request,
         done(legacyStatusText(context, `entity ${printEntityName(entity.right)} does not exist`)),

@@ -26,7 +26,7 @@ export const authWipeRotatingServiceKeys = serviceCommand({
   perms: 'rwx',
   since: RELEASE.squid,
   update: (context, pendings, request) => {
-    const { keys, lastCommitted } = context.committed.auth
+    const { keys, lastCommitted } = context.services.auth
     const ciphers = ciphersOf(context)
     // A monmap without a cipher policy has no auth_epoch, so clients cannot be made to fetch new tickets.
     if (ciphers === undefined) return replied(request, failed(ERRNO.EOPNOTSUPP, NO_CIPHERS))

@@ -79,7 +79,7 @@ const assimilateSections = (
   for (const [section, settings] of sections) {
     const unstoredLines: string[] = []
     for (const { name, text, value } of settings) {
-      const stored = sectionNamed(context.committed.config.map, section).find((entry) => entry.name === name)
+      const stored = sectionNamed(context.services.config.map, section).find((entry) => entry.name === name)
       if (value === undefined || (stored !== undefined && stored.value !== value))
         unstoredLines.push(`\t${name} = ${text}\n`)
       else if (stored === undefined) {

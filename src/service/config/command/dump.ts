@@ -20,7 +20,7 @@ export const configDump = serviceCommand({
   module: 'mon',
   perms: 'r',
   query: (context, _request, command) => {
-    const rows = rowsOf(context.committed.config.map)
+    const rows = rowsOf(context.services.config.map)
     const isIndented = context.release < SINCE.flatConfigDump
     return longFormatted(
       command,

@@ -25,9 +25,9 @@ export const configGenerateMinimalConf = serviceCommand({
   help: 'Generate a minimal ceph.conf file',
   module: 'config',
   perms: 'r',
-  query: ({ fsid, monmap, committed }) => {
+  query: ({ fsid, monmap, services }) => {
     const hosts = sortedEntries(monmap.mons, byBytes).map(([, mon]) => printHost(mon.publicAddrs))
-    const { global, byType, byId } = committed.config.map
+    const { global, byType, byId } = services.config.map
     const sections = [...sortedEntries(byType, byBytes), ...sortedEntries(byId, byBytes)]
       .map(([name, section]) => [name, printMinimalOptions(section)] as const)
       .filter(([, text]) => text !== '')

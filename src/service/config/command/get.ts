@@ -45,12 +45,12 @@ export const configGet = serviceCommand({
 // Differs (output): `config get osd`, without an OSD id, ignores values that are limited to a device class. Ceph applies the
 // device class of osd.0.
 const valuesOf = (context: Context, entity: EntityName, who: string): ReadonlyMap<string, EntityValue> => {
-  const { crush } = context.committed.osdmap.map
+  const { crush } = context.services.osdmap.map
   const placement =
     entity.type === ENTITY_TYPE.osd
       ? entityLocationOf(crush, who, Number.parseInt(entity.id, 10))
       : NO_LOCATION
-  return entityConfig(context.committed.config.map, crush, entity, placement)
+  return entityConfig(context.services.config.map, crush, entity, placement)
 }
 
 // Differs (output): `config get WHO` shows each value with its own section, mask and flags. Ceph 20.2.4 shows the section, mask and flags

@@ -27,8 +27,8 @@ export const configLog = serviceCommand({
 })
 
 // Loads the last `num` changesets, newest first. A negative `num` means all.
-const lastChangesets = ({ committed }: Context, num: number): StoreWork<readonly Changeset[]> => {
-  const { lastCommitted } = committed.config
+const lastChangesets = ({ services }: Context, num: number): StoreWork<readonly Changeset[]> => {
+  const { lastCommitted } = services.config
   const count = num < 0 || BigInt(num) > lastCommitted ? lastCommitted : BigInt(num)
   return mapWorkResult(loadChangesets(lastCommitted - count + 1n, lastCommitted), (all) => all.toReversed())
 }

@@ -25,9 +25,9 @@ export const configReset = serviceCommand({
   absent: NO_SUCH_VERSION,
   update: (context, pendings, request, { args }) => {
     const version = BigInt(args.num)
-    if (version < 0n || version > context.committed.config.lastCommitted)
+    if (version < 0n || version > context.services.config.lastCommitted)
       return replied(request, failed(ERRNO.EINVAL, NO_SUCH_VERSION))
-    const last = context.committed.config.lastCommitted
+    const last = context.services.config.lastCommitted
     return updateAfterLoading(
       context,
       request,

@@ -27,7 +27,7 @@ export const configRm = serviceCommand({
     const name = optionNameOf(rawName)
     // A Ceph monitor before 20.2.3 may have stored the target without trimming its white space.
     const asWritten = parseTarget(who)
-    const isStored = asWritten !== undefined && hasValue(context.committed.config.map, asWritten, name)
+    const isStored = asWritten !== undefined && hasValue(context.services.config.map, asWritten, name)
     const target = isStored ? asWritten : parseTrimmedTarget(who)
     if (target === undefined) return replied(request, unrecognizedTargetError(who))
     const changes = new Map([[configKey(target, name), undefined]])

@@ -36,10 +36,10 @@ export const configSet = serviceCommand({
 
 const CRUSH_TYPE_OPTION = /^mon_osd_(?:reporter_subtree_level|down_out_subtree_limit)$/
 
-const crushTypeNotice = ({ committed }: Context, name: string, text: string): string | undefined =>
+const crushTypeNotice = ({ services }: Context, name: string, text: string): string | undefined =>
   CRUSH_TYPE_OPTION.test(name) &&
   text !== '' &&
-  ![...committed.osdmap.map.crush.typeNames.values()].includes(text)
+  ![...services.osdmap.map.crush.typeNames.values()].includes(text)
     ? `${name} is '${text}', but the CRUSH map has no such type: each OSD is judged by itself`
     : undefined
 

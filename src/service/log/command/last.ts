@@ -49,11 +49,11 @@ export const logLast = serviceCommand({
 })
 
 function* readAndPrintLines<A>(
-  { committed }: Context,
+  { services }: Context,
   { channel, num, priority }: { readonly channel: string; readonly num: number; readonly priority: number },
   print: (entry: LogEntry) => A,
 ): StoreWork<A[]> {
-  const { summary } = committed.logm
+  const { summary } = services.logm
   const entries =
     summary.index === undefined || summary.tailByChannel.size > 0
       ? lastEntriesOf(entriesOfChannel(summary, channel), num, priority)

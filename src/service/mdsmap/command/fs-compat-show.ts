@@ -16,9 +16,9 @@ export const fsCompatShow = serviceCommand({
   help: 'show fs compatibility settings',
   module: 'mds',
   perms: 'r',
-  query: ({ committed }, { session }, command) => {
+  query: ({ services }, { session }, command) => {
     const { fs_name: name } = command.args
-    const fs = findFilesystemByName(visibleFsMap(committed.mdsmap.map, session), name)
+    const fs = findFilesystemByName(visibleFsMap(services.mdsmap.map, session), name)
     if (fs === undefined) return failed(ERRNO.ENOENT, `filesystem '${name}' not found`)
     const { compat } = fs.mdsMap
     return streamed(

@@ -35,8 +35,8 @@ export const fsDump = serviceCommand({
 })
 
 // Reads the FSMap of `epoch`; 0 means the newest map.
-const readMapAt = ({ committed, store }: Context, epoch: number): FsMap | undefined => {
-  if (epoch === 0) return committed.mdsmap.map
+const readMapAt = ({ services, store }: Context, epoch: number): FsMap | undefined => {
+  if (epoch === 0) return services.mdsmap.map
   const bytes = store.get('mdsmap', String(epoch))
   const map = bytes === undefined ? undefined : readFsMap(bytes)
   return map !== undefined && E.isRight(map) ? map.right : undefined

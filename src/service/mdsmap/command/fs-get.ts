@@ -12,9 +12,9 @@ export const fsGet = serviceCommand({
   help: 'get info about one filesystem',
   module: 'fs',
   perms: 'r',
-  query: ({ committed, release }, { session }, command) => {
+  query: ({ services, release }, { session }, command) => {
     const { fs_name: name } = command.args
-    const fs = findFilesystemByName(visibleFsMap(committed.mdsmap.map, session), name)
+    const fs = findFilesystemByName(visibleFsMap(services.mdsmap.map, session), name)
     return fs === undefined
       ? failed(ERRNO.ENOENT, `filesystem '${name}' not found`)
       : streamed(

@@ -9,9 +9,9 @@ export const fsLs = serviceCommand({
   help: 'list filesystems',
   module: 'fs',
   perms: 'r',
-  query: ({ committed }, { session }, command) => {
-    const maps = [...visibleFsMap(committed.mdsmap.map, session).filesystems.values()].map((fs) => fs.mdsMap)
-    const nameOf = (pool: bigint): string => committed.osdmap.map.poolNames.get(pool) ?? ''
+  query: ({ services }, { session }, command) => {
+    const maps = [...visibleFsMap(services.mdsmap.map, session).filesystems.values()].map((fs) => fs.mdsMap)
+    const nameOf = (pool: bigint): string => services.osdmap.map.poolNames.get(pool) ?? ''
     const print = (): string =>
       maps
         .map(

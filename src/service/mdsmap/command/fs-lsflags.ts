@@ -14,9 +14,9 @@ export const fsLsflags = serviceCommand({
   help: 'list the flags set on a ceph filesystem',
   module: 'fs',
   perms: 'r',
-  query: ({ release, committed }, { session }, command) => {
+  query: ({ release, services }, { session }, command) => {
     const { fs_name: name } = command.args
-    const fs = findFilesystemByName(visibleFsMap(committed.mdsmap.map, session), name)
+    const fs = findFilesystemByName(visibleFsMap(services.mdsmap.map, session), name)
     return fs === undefined
       ? failed(ERRNO.ENOENT, `filesystem '${name}' not found`)
       : streamed(

@@ -67,7 +67,7 @@ const resolvePools = (
   context: Context,
   { metadata: metadataName, data: dataName }: Args,
 ): E.Either<Outcome, { readonly metadata: bigint; readonly data: bigint }> => {
-  const { map } = context.committed.osdmap
+  const { map } = context.services.osdmap
   const metadata = poolIdOfName(map, metadataName)
   if (metadata === undefined) return E.left(refuse(ERRNO.ENOENT, `pool '${metadataName}' does not exist`))
   const data = poolIdOfName(map, dataName)
@@ -95,7 +95,7 @@ const refusalOf = (
     return existing.mdsMap.dataPools[0] === data && existing.mdsMap.metadataPool === metadata
       ? noChange(`filesystem '${name}' already exists`)
       : refuse(ERRNO.EINVAL, `filesystem already exists with name '${name}'`)
-  const objectCount = context.committed.mgrstat.digest.poolSums.get(Number(metadata))?.stats.numObjects ?? 0n
+  const objectCount = context.services.mgrstat.digest.poolSums.get(Number(metadata))?.stats.numObjects ?? 0n
   if (!force && objectCount > 0n)
     return refuse(
       ERRNO.EINVAL,

@@ -15,8 +15,8 @@ export const mdsCompatShow = serviceCommand({
   module: 'mds',
   perms: 'r',
   flags: COMMAND_FLAG.deprecated,
-  query: ({ committed }, _request, command) => {
-    const { defaultCompat } = committed.mdsmap.map
+  query: ({ services }, _request, command) => {
+    const { defaultCompat } = services.mdsmap.map
     return streamed(
       formatted(
         command,

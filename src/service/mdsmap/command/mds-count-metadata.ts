@@ -13,11 +13,8 @@ export const mdsCountMetadata = serviceCommand({
   help: 'count MDSs by metadata field property',
   module: 'mds',
   perms: 'r',
-  query: ({ committed }, _request, command) =>
+  query: ({ services }, _request, command) =>
     streamed(
-      prettyOutput(
-        command,
-        new Map(countMetadata(committed.mdsmap.metadata.values(), command.args.property)),
-      ),
+      prettyOutput(command, new Map(countMetadata(services.mdsmap.metadata.values(), command.args.property))),
     ),
 })

@@ -51,8 +51,8 @@ export const mdsLastSeen = serviceCommand({
 })
 
 /** The recent FSMaps, newest first. */
-function* recentMaps({ committed, store, now, options }: Context): Generator<FsMap> {
-  const { map: newest, firstCommitted } = committed.mdsmap
+function* recentMaps({ services, store, now, options }: Context): Generator<FsMap> {
+  const { map: newest, firstCommitted } = services.mdsmap
   const ageMsMax = options.ms('mon_fsmap_prune_threshold')
   const oldest = Math.max(Number(firstCommitted), newest.epoch - EPOCHS_MAX)
   for (let epoch = newest.epoch; epoch >= oldest; epoch--) {

@@ -19,10 +19,10 @@ export const mdsMetadata = serviceCommand({
   help: 'fetch metadata for mds <role>',
   module: 'mds',
   perms: 'r',
-  query: ({ committed }, { session }, command) => {
+  query: ({ services }, { session }, command) => {
     const { who } = command.args
-    const { metadata } = committed.mdsmap
-    const map = visibleFsMap(committed.mdsmap.map, session)
+    const { metadata } = services.mdsmap
+    const map = visibleFsMap(services.mdsmap.map, session)
     const fieldsOf = (gid: bigint): readonly (readonly [string, Json])[] =>
       sortedEntries(metadata.get(gid) ?? new Map<string, string>(), byBytes)
     if (who === undefined) {

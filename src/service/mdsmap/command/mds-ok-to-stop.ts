@@ -31,9 +31,9 @@ export const mdsOkToStop = serviceCommand({
   help: 'check whether stopping the specified MDS would reduce immediate availability',
   module: 'mds',
   perms: 'r',
-  query: ({ committed }, { session }, { fields, args: { ids } }) => {
+  query: ({ services }, { session }, { fields, args: { ids } }) => {
     if (!fields.has('ids')) return failed(ERRNO.EINVAL, 'must specify mds id')
-    const map = visibleFsMap(committed.mdsmap.map, session)
+    const map = visibleFsMap(services.mdsmap.map, session)
     if ([...map.filesystems.values()].some((fs) => isDegraded(fs.mdsMap)))
       return failed(ERRNO.EBUSY, 'one or more filesystems is currently degraded')
     const found = ids.map((id) => daemonOfArg(map, id)).flatMap((one) => (E.isRight(one) ? [one.right] : []))

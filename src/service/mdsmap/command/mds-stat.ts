@@ -13,9 +13,9 @@ export const mdsStat = serviceCommand({
   module: 'mds',
   perms: 'r',
   flags: COMMAND_FLAG.hidden,
-  query: ({ committed, release }, { session }, command) => {
-    const { firstCommitted, lastCommitted } = committed.mdsmap
-    const map = visibleFsMap(committed.mdsmap.map, session)
+  query: ({ services, release }, { session }, command) => {
+    const { firstCommitted, lastCommitted } = services.mdsmap
+    const map = visibleFsMap(services.mdsmap.map, session)
     return streamed(
       formatted(
         command,

@@ -9,8 +9,8 @@ export const mdsVersions = serviceCommand({
   help: 'check running versions of MDSs',
   module: 'mds',
   perms: 'r',
-  query: ({ committed }, _request, command) =>
+  query: ({ services }, _request, command) =>
     streamed(
-      prettyOutput(command, new Map(countMetadata(committed.mdsmap.metadata.values(), 'ceph_version'))),
+      prettyOutput(command, new Map(countMetadata(services.mdsmap.metadata.values(), 'ceph_version'))),
     ),
 })

@@ -24,8 +24,8 @@ export const mgrDump = serviceCommand({
 })
 
 // Reads the mgrmap of `epoch`; 0 means the newest map.
-const readMapAt = ({ committed, store }: Context, epoch: number): MgrMap | undefined => {
-  const { map } = committed.mgr
+const readMapAt = ({ services, store }: Context, epoch: number): MgrMap | undefined => {
+  const { map } = services.mgr
   if (epoch === 0 || epoch === map.epoch) return map
   const bytes = epoch > map.epoch ? undefined : store.get('mgr', String(epoch))
   const older = bytes === undefined ? undefined : decodeFrom(decodeMgrMap, bytes)

@@ -18,8 +18,8 @@ export const mgrModuleLs = serviceCommand({
   help: 'list active mgr modules',
   module: 'mgr',
   perms: 'r',
-  query: ({ committed, release }, _request, command) => {
-    const { map } = committed.mgr
+  query: ({ services, release }, _request, command) => {
+    const { map } = services.mgr
     const alwaysOn = alwaysOnModules(map)
     const enabled = [...map.modules].filter((name) => !alwaysOn.has(name)).sort(byBytes)
     const disabled = map.availableModules.filter((m) => !map.modules.has(m.name) && !alwaysOn.has(m.name))

@@ -9,6 +9,6 @@ export const mgrServices = serviceCommand({
   help: 'list service endpoints provided by mgr modules',
   module: 'mgr',
   perms: 'r',
-  query: ({ committed }, _request, command) =>
-    prettyOutput(command, new Map(sortedEntries(committed.mgr.map.services, byBytes))),
+  query: ({ services }, _request, command) =>
+    prettyOutput(command, new Map(sortedEntries(services.mgr.map.services, byBytes))),
 })

@@ -8,8 +8,8 @@ export const mgrStat = serviceCommand({
   help: 'dump basic info about the mgr cluster state',
   module: 'mgr',
   perms: 'r',
-  query: ({ committed }, _request, command) => {
-    const { map } = committed.mgr
+  query: ({ services }, _request, command) => {
+    const { map } = services.mgr
     return prettyOutput(command, {
       epoch: map.epoch,
       available: map.available,

@@ -42,7 +42,7 @@ export const monEnableStretchMode = serviceCommand({
       stretchModeEnabled: true,
       strategy,
     }))
-    const { crush } = context.committed.osdmap.map
+    const { crush } = context.services.osdmap.map
     const warning = splitSiteWarning(crush, {
       crushRule: ruleIdOfName(crush, rule) ?? 0,
       peeringCrushBucketBarrier: osdmap.right.inc.newStretchMode.bucket,

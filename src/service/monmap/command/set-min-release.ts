@@ -75,14 +75,14 @@ const upgradeError = (context: Context, release: number): string | undefined => 
 const newestReleaseOf = (metadata: ReadonlyMap<string, string> = new Map()): number =>
   releaseOfName(metadata.get(NEWEST_RELEASE_FIELD) ?? metadata.get('ceph_release') ?? '') ?? 0
 
-const confirmationText = ({ monmap, committed, options }: Context, release: number): string => {
+const confirmationText = ({ monmap, services, options }: Context, release: number): string => {
   const { monFeatures, version } = configuredInfoOf(release, options)
   const gainsPolicy = monmap.ciphers === undefined && (monFeatures & MON_FEATURE.cephxAes256k) !== 0n
   const [name, oldest] = [releaseName(release), release - OLDER_RELEASES_MAX]
   return [
     `There is no way back: monitors older than ${gainsPolicy ? version : name} can neither join this cluster nor open its stores afterwards.`,
     'Its present OSDs, managers, metadata servers and clients keep working.',
-    committed.osdmap.map.requireOsdRelease < oldest
+    services.osdmap.map.requireOsdRelease < oldest
       ? `Run 'ceph osd require-osd-release ${releaseName(oldest)}' before you start an OSD of ${name}.`
       : `OSDs older than ${releaseName(oldest)} cannot be added.`,
     `Once all OSDs are upgraded, health warns of OSD_UPGRADE_FINISHED until you run 'ceph osd require-osd-release ${name}'.`,

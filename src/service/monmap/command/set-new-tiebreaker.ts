@@ -22,13 +22,13 @@ export const monSetNewTiebreaker = serviceCommand({
   },
 })
 
-const tiebreakerProblem = ({ monmap, committed }: Context, name: string): CommandReply | undefined => {
+const tiebreakerProblem = ({ monmap, services }: Context, name: string): CommandReply | undefined => {
   const refuse = (text: string): CommandReply => failed(ERRNO.EINVAL, text)
   if (!monmap.stretchModeEnabled) return refuse('Stretch mode is not enabled, so there is no tiebreaker')
   const mon = monmap.mons.get(name)
   if (mon === undefined) return failed(ERRNO.ENOENT, `mon.${name} does not exist`)
   if (mon.crushLoc.size === 0) return refuse(`mon.${name} does not have a location specified`)
-  const { crush, stretchMode } = committed.osdmap.map
+  const { crush, stretchMode } = services.osdmap.map
   const divider = crush.typeNames.get(stretchMode.bucket) ?? ''
   const site = mon.crushLoc.get(divider)
   if (site === undefined)

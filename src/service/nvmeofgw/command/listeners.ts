@@ -26,7 +26,7 @@ export const nvmeGwListeners = serviceCommand({
   signature: `nvme-gw listeners ${GROUP}`,
   help: ' show all nvmeof gateways listeners within (pool, group)',
   query: (context, _request, command) => {
-    const { epoch, groups } = context.committed.nvmeofgw.map
+    const { epoch, groups } = context.services.nvmeofgw.map
     const { pool, group } = command.args
     const found = groups.get(groupKey(command.args))
     const json = {

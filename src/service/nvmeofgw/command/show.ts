@@ -71,8 +71,8 @@ const groupJson = (group: GatewayGroup, timeOfDayMs: number): JsonRecord => {
   }
 }
 
-const showJson = ({ committed, now }: Context, { pool, group }: GroupName): JsonRecord => {
-  const { epoch, groups, features } = committed.nvmeofgw.map
+const showJson = ({ services, now }: Context, { pool, group }: GroupName): JsonRecord => {
+  const { epoch, groups, features } = services.nvmeofgw.map
   const found = groups.get(groupKey({ pool, group }))
   return {
     epoch,
@@ -98,7 +98,7 @@ export const nvmeGwShowAll = serviceCommand({
   signature: 'nvme-gw show-all',
   help: 'show the nvmeof gateways of all pools and groups',
   query: (context, _request, command) => {
-    const groups = [...context.committed.nvmeofgw.map.groups.values()]
+    const groups = [...context.services.nvmeofgw.map.groups.values()]
     return (
       checkReadable(context) ??
       prettyOutput(

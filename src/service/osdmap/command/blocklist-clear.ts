@@ -13,7 +13,7 @@ export const blocklistClear = serviceCommand({
   module: 'osd',
   perms: 'rw',
   update: (context, pendings, request) => {
-    const { map } = context.committed.osdmap
+    const { map } = context.services.osdmap
     const addrsOf = (list: typeof map.blocklist) => sortedEntries(list, byAddrKey).map(([key]) => key)
     const osdmap = withInc(pendings.osdmap, {
       oldBlocklist: addrsOf(map.blocklist),

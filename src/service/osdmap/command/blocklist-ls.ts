@@ -43,8 +43,8 @@ export const blocklistLs = serviceCommand({
   help: 'show blocklisted clients',
   module: 'osd',
   perms: 'r',
-  query: ({ committed }, _request, command) => {
-    const { blocklist, rangeBlocklist } = committed.osdmap.map
+  query: ({ services }, _request, command) => {
+    const { blocklist, rangeBlocklist } = services.osdmap.map
     const entries = sortedEntries(blocklist, byAddrKey)
     const ranges = sortedEntries(rangeBlocklist, byAddrKey)
     const text = `listed ${entries.length + ranges.length} entries`

@@ -100,7 +100,7 @@ const changeBlocklist = (
   // OSDs before 16.2.11 ignore ranges, and would go on serving clients that are believed to be fenced.
   // Differs (accepts): `osd blocklist range rm` works while an OSD before 16.2.11 is up.
   const unsupported = target.right.isRange
-    ? whyUnsupported(context.committed.osdmap.map, FEATURE.RANGE_BLOCKLIST)
+    ? whyUnsupported(context.services.osdmap.map, FEATURE.RANGE_BLOCKLIST)
     : undefined
   if (unsupported !== undefined) return replied(request, failed(ERRNO.ENOTSUP, unsupported))
   const seconds = expire ?? context.options.float('mon_osd_blocklist_default_expire')
@@ -124,7 +124,7 @@ const removeFromBlocklist = (
   request: Request,
   { addr, isRange }: BlocklistTarget,
 ): UpdateResult => {
-  const { map } = context.committed.osdmap
+  const { map } = context.services.osdmap
   const key = addrKey(addr)
   if (!(isRange ? map.rangeBlocklist : map.blocklist).has(key))
     return replied(request, done(`${printAddr(addr)} isn't blocklisted`))

@@ -9,5 +9,5 @@ export const osdGetRequireMinCompatClient = serviceCommand({
   help: 'get the minimum client version we will maintain compatibility with',
   module: 'osd',
   perms: 'r',
-  query: ({ committed }) => output(`${releaseName(committed.osdmap.map.requireMinCompatClient)}\n`),
+  query: ({ services }) => output(`${releaseName(services.osdmap.map.requireMinCompatClient)}\n`),
 })

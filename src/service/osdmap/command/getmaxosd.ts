@@ -11,8 +11,8 @@ export const osdGetmaxosd = serviceCommand({
   help: 'show largest OSD id',
   module: 'osd',
   perms: 'r',
-  query: ({ committed }, _request, command) => {
-    const { epoch, osds } = committed.osdmap.map
+  query: ({ services }, _request, command) => {
+    const { epoch, osds } = services.osdmap.map
     return linesOrJson(
       command,
       () => ({ epoch, max_osd: osds.length }),

@@ -44,13 +44,13 @@ export const osdRequireOsdRelease = serviceCommand({
   ) => {
     const release = releaseOfName(name, context.release)
     if (release === undefined) return replied(request, failed(ERRNO.EINVAL, `unrecognized release ${name}`))
-    if (release === context.committed.osdmap.map.requireOsdRelease) return replied(request, done())
+    if (release === context.services.osdmap.map.requireOsdRelease) return replied(request, done())
     const refusal = checkClusterReady(context, release, isConfirmed)
     if (refusal !== undefined) return replied(request, failed(ERRNO.EPERM, refusal))
     const osdmap = withInc(pendings.osdmap, { newRequireOsdRelease: release })
     const successResult = prepared(request, { osdmap }, done(downOsdsNotice(context, release)))
     if (context.release < SINCE.osdReleaseWindow) return successResult
-    const { epoch } = context.committed.osdmap.map
+    const { epoch } = context.services.osdmap.map
     const work = mapWorkResult(metadataOfOsds(context, 'ceph_release'), (metadata) => ({ epoch, metadata }))
     return updateAfterLoading(context, request, work, (osdMetadata) => {
       const olderOsdsError = checkOlderOsds(context, osdMetadata, release)
@@ -62,8 +62,8 @@ export const osdRequireOsdRelease = serviceCommand({
 })
 
 /** Not a refusal: cephadm sends the command as soon as it has restarted the last OSD, and an OSD boots again once it is upgraded. */
-const downOsdsNotice = ({ committed }: Context, release: number): string => {
-  const { map } = committed.osdmap
+const downOsdsNotice = ({ services }: Context, release: number): string => {
+  const { map } = services.osdmap
   const older = osdReleases(map).filter((one) => one.release < release && !osdIsUp(map, one.osd))
   return older.length === 0 || release <= RELEASE.pacific
     ? ''
@@ -74,7 +74,7 @@ const oldestRequirableRelease = ({ release }: Context): number =>
   release >= SINCE.osdReleaseWindow ? release - OLDER_RELEASES_MAX : RELEASE.unknown
 
 const checkClusterReady = (context: Context, release: number, isConfirmed: boolean): string | undefined => {
-  const { map } = context.committed.osdmap
+  const { map } = context.services.osdmap
   const oldest = oldestRequirableRelease(context)
   // Release 20 alone has kept the limit of its predecessor.
   const isVeryOld = map.requireOsdRelease < oldest - Number(context.release === RELEASE.tentacle)
@@ -99,7 +99,7 @@ const checkOlderOsds = (
   { epoch, metadata }: { readonly epoch: number; readonly metadata: ReadonlyMap<number, StringMap> },
   release: number,
 ): string | undefined => {
-  const { map } = context.committed.osdmap
+  const { map } = context.services.osdmap
   const olderOsds = map.osds.flatMap(({ info }, osd) => {
     if (!osdIsUp(map, osd)) return []
     const fields = info.upFrom > epoch ? metadataOfOsd(context, osd) : metadata.get(osd)

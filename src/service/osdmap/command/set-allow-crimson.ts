@@ -16,7 +16,7 @@ export const osdSetAllowCrimson = serviceCommand({
   help: 'Allow crimson-osds to boot and join the cluster.  Note, crimson-osd is not yet considered stable and may crash or cause data loss -- should be avoided outside of testing and development.  This setting is irrevocable',
   module: 'osd',
   perms: 'rw',
-  update: ({ options, committed }, { osdmap }, request, { args }) => {
+  update: ({ options, services }, { osdmap }, request, { args }) => {
     const isEnabled = options
       .string('enable_experimental_unrecoverable_data_corrupting_features')
       .split(/[;,= \t]+/)
@@ -33,7 +33,7 @@ export const osdSetAllowCrimson = serviceCommand({
             'This setting is irrevocable.',
         ),
       )
-    return committed.osdmap.map.allowCrimson === true
+    return services.osdmap.map.allowCrimson === true
       ? replied(request, done())
       : prepared(request, { osdmap: withInc(osdmap, { newAllowCrimson: true }) }, done())
   },

@@ -20,7 +20,7 @@ export const osdSetRequireMinCompatClient = serviceCommand({
     const release = releaseOfName(version, context.release)
     if (release === undefined)
       return replied(request, failed(ERRNO.EINVAL, `version ${version} is not recognized`))
-    const { map } = context.committed.osdmap
+    const { map } = context.services.osdmap
     const requiredRelease = minCompatClient(map)
     if (release < requiredRelease)
       return replied(

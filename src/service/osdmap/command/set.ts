@@ -31,7 +31,7 @@ const setHardlimit = (
   request: Request,
   isConfirmed: boolean,
 ): UpdateResult => {
-  const { map } = context.committed.osdmap
+  const { map } = context.services.osdmap
   if (countUpOsds(map) === 0 && !isConfirmed)
     return replied(
       request,

@@ -12,7 +12,7 @@ export const osdSetmaxosd = serviceCommand({
   module: 'osd',
   perms: 'rw',
   update: (context, pendings, request, { args: { newmax } }) => {
-    const { map } = context.committed.osdmap
+    const { map } = context.services.osdmap
     const limit = context.options.int('mon_max_osd')
     if (newmax > limit)
       return replied(

@@ -9,8 +9,8 @@ export const osdStat = serviceCommand({
   help: 'print summary of OSD map',
   module: 'osd',
   perms: 'r',
-  query: ({ committed, now }, _request, command) => {
-    const { map } = committed.osdmap
+  query: ({ services, now }, _request, command) => {
+    const { map } = services.osdmap
     return linesOrJson(
       command,
       () => osdMapSummaryJson(map),

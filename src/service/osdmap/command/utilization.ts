@@ -20,8 +20,8 @@ export const osdUtilization = serviceCommand({
   help: 'get basic pg distribution stats',
   module: 'osd',
   perms: 'r',
-  query: ({ committed }, _request, command) => {
-    const { map } = committed.osdmap
+  query: ({ services }, _request, command) => {
+    const { map } = services.osdmap
     return cacheReplyPerMap(map, command, () =>
       longReply(
         mapWorkResult(countPgsByOsd(map), (counts) => {

@@ -14,8 +14,8 @@ import type { CommandReply, Context } from '#service/contract.ts'
 import { whyUnsupported } from '../osd/osd-support.ts'
 
 /** The error reply if the CRUSH map needs newer clients than require_min_compat_client allows, or newer OSDs; otherwise undefined. */
-export const checkClientCompat = ({ committed }: Context, crush: CrushMap): CommandReply | undefined => {
-  const next = { ...committed.osdmap.map, crush }
+export const checkClientCompat = ({ services }: Context, crush: CrushMap): CommandReply | undefined => {
+  const next = { ...services.osdmap.map, crush }
   const minCompatSetting = next.requireMinCompatClient
   const requiredRelease = minCompatClient(next)
   if (minCompatSetting !== RELEASE.unknown && requiredRelease > minCompatSetting)
@@ -26,7 +26,7 @@ export const checkClientCompat = ({ committed }: Context, crush: CrushMap): Comm
     )
   // Every OSD that can boot understands all of CRUSH but multi-step retry rules, which would lock an older OSD out.
   const unsupported = crushRequirement(crush).msrRules
-    ? whyUnsupported(committed.osdmap.map, osdFeaturesOf(next))
+    ? whyUnsupported(services.osdmap.map, osdFeaturesOf(next))
     : undefined
   return unsupported === undefined
     ? undefined

@@ -11,7 +11,7 @@ import type { OsdmapPending } from '../state.ts'
 
 /** Creates an editable copy of the next epoch's CRUSH map. */
 export const crushDraft = (context: Context, pendings: ServicePendings): CrushDraft =>
-  new CrushDraft(nextCrush(context.committed.osdmap.map, pendings.osdmap))
+  new CrushDraft(nextCrush(context.services.osdmap.map, pendings.osdmap))
 
 /** `pending` with the draft as its CRUSH map. */
 export const withCrush = (pending: OsdmapPending, draft: CrushDraft): OsdmapPending => ({

@@ -31,7 +31,7 @@ export const checkCrushMap = (
   // Differs (output): in every release, a CRUSH rule whose ruleset is not its id is refused in the words of Ceph 16.
   if (crush.rules.some((rule, id) => rule !== undefined && rule.ruleset !== id))
     return failed(ERRNO.EINVAL, 'crush maps with ruleset != ruleid are no longer allowed')
-  const ruleError = findPoolRuleFault(context.committed.osdmap.map, crush)
+  const ruleError = findPoolRuleFault(context.services.osdmap.map, crush)
   return (
     checkClientCompat(context, crush) ??
     (ruleError === undefined ? undefined : failed(ERRNO.EINVAL, ruleError)) ??

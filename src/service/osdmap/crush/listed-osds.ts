@@ -13,7 +13,7 @@ interface ListedOsds {
 }
 
 export const parseOsdList = (context: Context, ids: readonly string[]): ListedOsds => {
-  const { map } = context.committed.osdmap
+  const { map } = context.services.osdmap
   if (isEveryOsd(ids)) return { osds: osdIds(map), isAll: true, errors: [] }
   const osds: number[] = []
   const errors: string[] = []

@@ -43,7 +43,7 @@ export const createPlaceHandler =
     { args: { id, weight: givenWeight, args } }: Command<PlaceArgs>,
   ): UpdateResult => {
     const name = `osd.${id}`
-    if (!osdExists(context.committed.osdmap.map, id))
+    if (!osdExists(context.services.osdmap.map, id))
       return replied(request, failed(ERRNO.ENOENT, describeMissing(name)))
     const draft = crushDraft(context, pendings)
     const weight = storedWeight(givenWeight)

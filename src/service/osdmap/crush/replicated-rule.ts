@@ -18,7 +18,7 @@ export const addReplicatedRule = (
 ): CommandUpdate => {
   const { name } = args
   const existsReply = done(`rule ${name} already exists`)
-  if (ruleIdOfName(context.committed.osdmap.map.crush, name) !== undefined)
+  if (ruleIdOfName(context.services.osdmap.map.crush, name) !== undefined)
     return replied(request, existsReply)
   const draft = crushDraft(context, pendings)
   if (ruleIdOfName(draft, name) !== undefined)

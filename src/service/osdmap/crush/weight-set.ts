@@ -10,11 +10,8 @@ import type { CommandReply, Context, Request, ServicePendings, UpdateResult } fr
 import { crushDraft, proposeCrush } from './crush-change.ts'
 
 /** Id of the pool called `name`, which is also the id of its weight set. */
-export const resolveWeightSetPool = (
-  { committed }: Context,
-  name: string,
-): E.Either<CommandReply, bigint> => {
-  const id = poolIdOfName(committed.osdmap.map, name)
+export const resolveWeightSetPool = ({ services }: Context, name: string): E.Either<CommandReply, bigint> => {
+  const id = poolIdOfName(services.osdmap.map, name)
   return id === undefined ? E.left(failed(ERRNO.ENOENT, `pool '${name}' not found`)) : E.right(id)
 }
 

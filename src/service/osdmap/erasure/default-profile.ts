@@ -23,13 +23,12 @@ type Retry = Extract<UpdateResult, { readonly _tag: 'RetryAfterCommit' }>
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl, `osd pool create` and `osd crush rule create-erasure`.
  */
 export const ensureDefaultProfile = (
-  { committed, options }: Context,
+  { services, options }: Context,
   pending: OsdmapPending,
   name: string,
   normalize: (profile: Profile) => E.Either<CommandReply, Profile> = E.right,
 ): E.Either<CommandReply, Retry | undefined> => {
-  if (name !== DEFAULT_PROFILE || committed.osdmap.map.erasureCodeProfiles.has(name))
-    return E.right(undefined)
+  if (name !== DEFAULT_PROFILE || services.osdmap.map.erasureCodeProfiles.has(name)) return E.right(undefined)
   const configuredProfile = parseProfile(options.string(DEFAULT_PROFILE_OPTION))
   if (E.isLeft(configuredProfile)) return E.left(failed(ERRNO.EINVAL, configuredProfile.left))
   const profile = normalize(configuredProfile.right)

@@ -46,7 +46,7 @@ export const computeErasureSettings = (
   const ruleResult = ensureErasureRule(context, pendings, ruleName, profileName)
   if (E.isLeft(ruleResult)) return ruleResult
   if (ruleResult.right.existed !== 'committed') return E.left({ first: ruleResult.right.osdmap })
-  const { map } = context.committed.osdmap
+  const { map } = context.services.osdmap
   // The rule has kept its name if its pool went into the trash in an older release.
   const note = trashNote(map, poolsWithRule(map, ruleResult.right.id))
   if (note !== '' && rule === '' && context.release >= SINCE.ruleRemovedWithPool)

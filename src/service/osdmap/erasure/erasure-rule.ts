@@ -39,7 +39,7 @@ export const loadCommittedErasureCode = (
   profileName: string,
 ): E.Either<CommandReply, ErasureCode> => {
   const profile =
-    context.committed.osdmap.map.erasureCodeProfiles.get(profileName) ?? new Map<string, string>()
+    context.services.osdmap.map.erasureCodeProfiles.get(profileName) ?? new Map<string, string>()
   if (!profile.has('plugin'))
     return E.left(
       failed(
@@ -67,7 +67,7 @@ export const ensureErasureRule = (
 ): E.Either<CommandReply, NewRule> => {
   if (name === '') return E.left(EMPTY_NAME_REPLY)
   const { osdmap } = pendings
-  const { crush } = context.committed.osdmap.map
+  const { crush } = context.services.osdmap.map
   const committedRuleId = ruleIdOfName(crush, name)
   if (committedRuleId !== undefined)
     return E.right({

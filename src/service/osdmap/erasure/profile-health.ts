@@ -79,14 +79,11 @@ const CHECKS = [
   ],
 ] as const
 
-export const profileHealth = ({
-  committed,
-  release,
-}: Context): readonly (readonly [string, HealthCheck])[] =>
+export const profileHealth = ({ services, release }: Context): readonly (readonly [string, HealthCheck])[] =>
   release < SINCE.profileChecks
     ? []
     : CHECKS.flatMap(([code, summary, detailOf]) => {
-        const profiles = sortedEntries(committed.osdmap.map.erasureCodeProfiles, byBytes)
+        const profiles = sortedEntries(services.osdmap.map.erasureCodeProfiles, byBytes)
         const detail = profiles.flatMap(([name, profile]) => detailOf(name, profile))
         const check = { severity: HEALTH.WARN, summary, detail, count: BigInt(detail.length) }
         return detail.length === 0 ? [] : [[code, check] as const]

@@ -65,7 +65,7 @@ export const forEachOsd =
     wildcardOsds: (map: OsdMap) => readonly number[] = osdIds,
   ) =>
   (context: Context, pendings: ServicePendings, request: Request, { args }: Command<Args>): UpdateResult => {
-    const { map } = context.committed.osdmap
+    const { map } = context.services.osdmap
     const isAll = isEveryOsd(args.ids)
     const items = isAll ? wildcardOsds(map).map(String) : args.ids
     let pending = pendings.osdmap

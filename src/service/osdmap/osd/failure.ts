@@ -29,8 +29,8 @@ const reportersNeeded = ({ options }: Context): number =>
   Math.max(1, options.int('mon_osd_min_down_reporters'))
 
 /** The oldest report of each subtree, oldest first. */
-const reportsBySubtree = ({ committed, options }: Context, reports: Iterable<Report>): readonly Report[] => {
-  const { crush } = committed.osdmap.map
+const reportsBySubtree = ({ services, options }: Context, reports: Iterable<Report>): readonly Report[] => {
+  const { crush } = services.osdmap.map
   const level = options.string('mon_osd_reporter_subtree_level')
   const oldest = new Map<string, Report>()
   for (const report of [...reports].sort((a, b) => a[1] - b[1]))
@@ -44,7 +44,7 @@ export const decisiveReports = (context: Context, reports: Iterable<Report>): re
 
 /** Marks the OSD down if the reports suffice. If only the rest of the grace period is missing, requests a tick for its end. */
 export const checkFailure = (context: Context, pending: OsdmapPending, target: number): FailureCheck => {
-  const { map } = context.committed.osdmap
+  const { map } = context.services.osdmap
   const { newState } = pending.inc
   const reports = [...(pending.leaderState.failures.get(target) ?? [])].filter(([osd]) => osdExists(map, osd))
   const level = context.options.string('mon_osd_reporter_subtree_level')

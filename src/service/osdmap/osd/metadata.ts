@@ -55,7 +55,7 @@ const decodeSelectedFields = (bytes: Buffer, names: readonly string[]): StringMa
 
 /** Applies `read` to the metadata of each existing OSD, lowest id first. One range scan is faster than a lookup for each OSD. */
 function* readAllMetadata<A>(
-  { committed }: Context,
+  { services }: Context,
   read: (bytes: Buffer) => A,
 ): StoreWork<readonly (readonly [osd: number, read: A | undefined])[]> {
   const resultsByKey = new Map<string, A>()
@@ -64,7 +64,7 @@ function* readAllMetadata<A>(
     (key, bytes) => resultsByKey.set(key, read(bytes)),
   )
   return yield* mapItems(
-    osdIds(committed.osdmap.map),
+    osdIds(services.osdmap.map),
     (osd) => [osd, resultsByKey.get(osd.toString())] as const,
   )
 }
@@ -87,7 +87,7 @@ export const countOsdMetadata = (
   mapWorkResult(
     readAllMetadata(context, (bytes) => decodeSelectedFields(bytes, [property])),
     (osds) => {
-      const up = osds.filter(([osd]) => osdIsUp(context.committed.osdmap.map, osd))
+      const up = osds.filter(([osd]) => osdIsUp(context.services.osdmap.map, osd))
       return new Map(
         countMetadata(
           up.map(([, fields]) => fields ?? NO_FIELDS),

@@ -43,7 +43,7 @@ export const checkNewOsd = (
   id: number | undefined,
   isReplacement: boolean,
 ): E.Either<CommandReply, number | undefined> => {
-  const { map } = context.committed.osdmap
+  const { map } = context.services.osdmap
   const existing = osdOfUuid(map, uuid)
   if (existing !== undefined)
     return id !== undefined && id !== existing
@@ -72,7 +72,7 @@ export const withNewOsd = (
   uuid: string | undefined,
   deviceClass = '',
 ): OsdmapPending => {
-  const { map } = context.committed.osdmap
+  const { map } = context.services.osdmap
   const pendingWithClass =
     deviceClass === '' ? pendings.osdmap : withClass(context, pendings, osd, deviceClass)
   const { inc } = pendingWithClass

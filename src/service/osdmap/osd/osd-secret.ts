@@ -87,7 +87,7 @@ export const addOsdSecrets = (
   if (lockbox !== undefined && storedDiskKey !== undefined && textOf(storedDiskKey) !== lockbox.diskKey)
     return E.left(failed(ERRNO.EEXIST, 'dm-crypt key already exists and does not match'))
   const missingEntries = entries.filter(
-    ({ name }) => entryOf(context.committed.auth.keys.secrets, name) === undefined,
+    ({ name }) => entryOf(context.services.auth.keys.secrets, name) === undefined,
   )
   const changes: readonly AuthChange[] = missingEntries.map((entry) => ({
     _tag: 'Keys',
@@ -106,7 +106,7 @@ export const addOsdSecrets = (
 }
 
 const conflictReply = (context: Context, { name, auth }: KeyEntry): CommandReply | undefined => {
-  const existing = entryOf(context.committed.auth.keys.secrets, name)
+  const existing = entryOf(context.services.auth.keys.secrets, name)
   const match = existing === undefined ? undefined : matchExisting(name, existing, auth)
   return match !== undefined && match.code < 0 ? match : undefined
 }
@@ -119,7 +119,7 @@ export const removeOsdSecrets = (
   uuid: string,
 ): Pick<ServicePendings, 'auth' | 'kv'> => {
   const names = [osdName(id), lockboxName(uuid)].filter(
-    (name) => entryOf(context.committed.auth.keys.secrets, name) !== undefined,
+    (name) => entryOf(context.services.auth.keys.secrets, name) !== undefined,
   )
   const changes: readonly AuthChange[] = names.map((name) => ({ _tag: 'Keys', change: deleteEntity(name) }))
   const keys = [`dm-crypt/osd/${uuid}/`, `daemon-private/osd.${id}/`].flatMap((start) => [

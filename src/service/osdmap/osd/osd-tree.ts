@@ -60,7 +60,7 @@ const isStateName = (text: string): text is StateName => Object.hasOwn(STATE_TES
 export const treeReply = (context: Context, command: Command<TreeArgs>, bucket?: string): Output => {
   const { epoch, states } = command.args
   return withMapOfEpoch(context, epoch, (map) => {
-    const root = bucket === undefined ? undefined : itemIdOfName(context.committed.osdmap.map.crush, bucket)
+    const root = bucket === undefined ? undefined : itemIdOfName(context.services.osdmap.map.crush, bucket)
     if (bucket !== undefined && root === undefined)
       return failed(ERRNO.ENOENT, `bucket '${bucket}' does not exist`)
     if (root !== undefined && root >= 0) return failed(ERRNO.EINVAL, `"${bucket}" is not a bucket`)

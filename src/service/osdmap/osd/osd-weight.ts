@@ -12,10 +12,10 @@ export const missingOsdReply = (id: number): CommandReply => failed(ERRNO.ENOENT
 
 /** The error reply if the weight is invalid or the OSD does not exist; otherwise undefined. */
 export const checkOsdWeight = (
-  { committed }: Context,
+  { services }: Context,
   id: number,
   fixedPointWeight: number,
 ): CommandReply | undefined => {
   if (!isStorableWeight(fixedPointWeight)) return failed(ERRNO.EINVAL, 'weight must be >= 0')
-  return osdExists(committed.osdmap.map, id) ? undefined : missingOsdReply(id)
+  return osdExists(services.osdmap.map, id) ? undefined : missingOsdReply(id)
 }

@@ -19,7 +19,7 @@ import { removeOsdSecrets } from './osd-secret.ts'
 /** Removes the OSD in the next epoch: clears its uuid, its metadata and, by toggling them in new_state, all its state bits. */
 export const withoutOsd = (context: Context, pending: OsdmapPending, osd: number): OsdmapPending => ({
   ...withInc(pending, {
-    newState: withEntry(pending.inc.newState, osd, osdOf(context.committed.osdmap.map, osd).state),
+    newState: withEntry(pending.inc.newState, osd, osdOf(context.services.osdmap.map, osd).state),
     newUuid: withEntry(pending.inc.newUuid, osd, UUID_ZERO),
   }),
   metadata: withEntry(pending.metadata, osd, undefined),
@@ -40,10 +40,10 @@ export const NO_OSD_ID = 'no osd id specified'
 
 /** The reply if the OSD must not or need not be removed; otherwise undefined. */
 export const checkOsdRemoval = (
-  { committed }: Context,
+  { services }: Context,
   { id, yes_i_really_mean_it: isConfirmed }: RemovalArgs,
 ): CommandReply | undefined => {
-  const { map } = committed.osdmap
+  const { map } = services.osdmap
   if (isConfirmed !== true) return failed(ERRNO.EPERM, CONFIRMATION_TEXT)
   if (!osdExists(map, id)) return done(`osd.${id} does not exist`)
   return osdIsUp(map, id) ? failed(ERRNO.EBUSY, `osd.${id} is not \`down\`.`) : undefined
@@ -57,7 +57,7 @@ export const destroyOsd = (
 ): Pick<ServicePendings, 'osdmap' | 'auth' | 'kv'> => {
   const { inc } = pendings.osdmap
   return {
-    ...removeOsdSecrets(context, pendings, id, osdOf(context.committed.osdmap.map, id).uuid),
+    ...removeOsdSecrets(context, pendings, id, osdOf(context.services.osdmap.map, id).uuid),
     osdmap: withInc(pendings.osdmap, {
       newState: withEntry(inc.newState, id, OSD_STATE.DESTROYED),
       newUuid: withEntry(inc.newUuid, id, UUID_ZERO),
@@ -76,7 +76,7 @@ export const purgeOsd = (
   const removeResult = removeItem(draft, id, false)
   if (E.isLeft(removeResult) && removeResult.left !== 'ENOENT')
     return replied(request, crushFailure(removeResult.left, `error removing osd.${id} from crush`))
-  const isDestroyed = osdIsDestroyed(context.committed.osdmap.map, id)
+  const isDestroyed = osdIsDestroyed(context.services.osdmap.map, id)
   const { osdmap, auth, kv } = isDestroyed ? pendings : destroyOsd(context, pendings, id)
   const pendingWithoutOsd = withCrush(withoutOsd(context, osdmap, id), draft)
   return prepared(request, { osdmap: pendingWithoutOsd, auth, kv }, done(`purged osd.${id}`))

@@ -12,6 +12,6 @@ export const withUpThru = (
   epoch: number,
 ): OsdmapPending => {
   const { newUpThru } = pending.inc
-  const currentUpThru = osdOf(context.committed.osdmap.map, osd).info.upThru
+  const currentUpThru = osdOf(context.services.osdmap.map, osd).info.upThru
   return epoch > currentUpThru ? withInc(pending, { newUpThru: withEntry(newUpThru, osd, epoch) }) : pending
 }

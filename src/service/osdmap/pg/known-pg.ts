@@ -19,14 +19,14 @@ export interface KnownPg {
  * message for a missing PG, which `missingPgText` builds.
  */
 export const readPg = (
-  { committed, release }: Pick<Context, 'committed' | 'release'>,
+  { services, release }: Pick<Context, 'services' | 'release'>,
   text: string,
   missingPgText: (name: string) => string = (name) => `pg ${name} does not exist`,
 ): E.Either<CommandReply, KnownPg> => {
   const key = parsePgKey(text)
   if (key === undefined) return E.left(failed(ERRNO.EINVAL, `invalid pgid '${text}'`))
   const { pool: id, seed } = pgOfKey(key)
-  const pool = committed.osdmap.map.pools.get(id)
+  const pool = services.osdmap.map.pools.get(id)
   const name = printPgKey(key)
   return pool === undefined || seed >= pool.pgNum
     ? E.left(

@@ -22,7 +22,7 @@ export const subscribePgCreates = (
   session: Session,
   { start }: Subscription,
 ): SubscriptionReply | undefined => {
-  const { osdmap } = context.committed
+  const { osdmap } = context.services
   const { map } = osdmap
   if (session.sender.kind !== 'osd' || !osdIsUp(map, session.sender.id)) return undefined
   const osd = session.sender.id

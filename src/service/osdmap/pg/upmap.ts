@@ -69,7 +69,7 @@ export const changeUpmap =
     change: (input: UpmapInput<Args>) => E.Either<CommandReply, UpmapChange>,
   ) =>
   (context: Context, pendings: ServicePendings, request: Request, { args }: Command<Args>): CommandUpdate => {
-    const { map } = context.committed.osdmap
+    const { map } = context.services.osdmap
     const refusal = checkUpmapSupport(map, kind)
     if (refusal !== undefined) return replied(request, refusal)
     const pg = readPg(context, args.pgid)

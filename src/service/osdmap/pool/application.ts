@@ -36,7 +36,7 @@ export const changeApplications = (
   poolName: string,
   change: (pool: Pool) => ApplicationChange,
 ): CommandUpdate => {
-  const namedPool = lookUpPool(context.committed.osdmap.map, poolName)
+  const namedPool = lookUpPool(context.services.osdmap.map, poolName)
   if (E.isLeft(namedPool)) return namedPool
   const { id, pool } = namedPool.right
   const next = change(pool)

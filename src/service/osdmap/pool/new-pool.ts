@@ -48,11 +48,11 @@ export const withNewPool = (
   pool: Pool,
 ): OsdmapPending => {
   const { inc } = pending
-  const id = BigInt(context.committed.osdmap.map.poolMax) + 1n
+  const id = BigInt(context.services.osdmap.map.poolMax) + 1n
   return withPool(
     withInc(pending, { newPoolMax: id, newPoolNames: withEntry(inc.newPoolNames, id, name) }),
     id,
-    { ...withShardFields(context.committed.osdmap.map, pool), lastChange: inc.epoch },
+    { ...withShardFields(context.services.osdmap.map, pool), lastChange: inc.epoch },
   )
 }
 
@@ -68,8 +68,8 @@ export const planNewPool = (context: Context, request: NewPoolRequest): PlanResu
 export const requestedPoolType = (context: Context, { pool_type: type = '' }: NewPoolRequest): string =>
   type === '' ? context.options.string('osd_pool_default_type') : type
 
-export const checkRuleExists = ({ committed }: Context, name = ''): PlanResult<never> | undefined =>
-  name === '' || [...committed.osdmap.map.crush.ruleNames.values()].includes(name)
+export const checkRuleExists = ({ services }: Context, name = ''): PlanResult<never> | undefined =>
+  name === '' || [...services.osdmap.map.crush.ruleNames.values()].includes(name)
     ? undefined
     : refuse(ERRNO.ENOENT, `specified rule ${name} doesn't exist`)
 
@@ -107,7 +107,7 @@ const planReplicated = (
   ruleName: string,
   expectedNumObjects: number,
 ): PlanResult<Pool> => {
-  const { map } = context.committed.osdmap
+  const { map } = context.services.osdmap
   const counts = resolvePgCounts(context, args)
   if (E.isLeft(counts)) return counts
   const crushRule =
@@ -131,8 +131,8 @@ const replicaCounts = (
   context: Context,
   requestedSize: number,
 ): PlanResult<Pick<Pool, 'size' | 'minSize'>> => {
-  const { committed, options } = context
-  if (committed.osdmap.map.stretchMode.enabled)
+  const { services, options } = context
+  if (services.osdmap.map.stretchMode.enabled)
     return E.map((size: number) => ({ size, minSize: options.int('mon_stretch_pool_min_size') }))(
       stretchSize(context, requestedSize),
     )
@@ -180,7 +180,7 @@ const buildPool = (
     ...initialPgCounts(context, pgNum, pgpNum),
     pgAutoscaleMode: autoscaleMode(context, args.autoscale_mode),
     options: poolOptions(args),
-    ...stretchFields(context.committed.osdmap.map, shape),
+    ...stretchFields(context.services.osdmap.map, shape),
   })
 }
 
@@ -234,7 +234,7 @@ const checkCrimson = (
     return invalid(
       "crimson-osd does not support changing pg_num or pgp_num, pg_autoscale_mode must be set to 'off'",
     )
-  return context.committed.osdmap.map.allowCrimson === true
+  return context.services.osdmap.map.allowCrimson === true
     ? undefined
     : invalid('set-allow-crimson must be set to create a pool with the crimson flag')
 }

@@ -15,7 +15,7 @@ const CHECKED_PGS_MAX = 8
 
 /** A text such as `osd.0 uses memstore` for the pool's first OSD that does not use bluestore; undefined when none is known. */
 export const findNonBluestoreOsd = (context: Context, poolId: bigint, pool: Pool): string | undefined => {
-  const { map } = context.committed.osdmap
+  const { map } = context.services.osdmap
   for (let seed = 0; seed < Math.min(CHECKED_PGS_MAX, pool.pgNum); seed++)
     for (const osd of placementOf(map, pgKey({ pool: poolId, seed })).up) {
       const store = metadataOfOsd(context, osd)?.get('osd_objectstore')

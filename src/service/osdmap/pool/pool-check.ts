@@ -44,7 +44,7 @@ interface PoolShape {
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::check_pg_num.
  */
 export const checkPgNum = (context: Context, pool: PoolShape): CommandReply | undefined => {
-  const { map } = context.committed.osdmap
+  const { map } = context.services.osdmap
   const check = context.release < SINCE.pgLimitByRule ? checkPgNumOverall : checkPgNumByRule
   const refusal = check(context, [], pool)
   if (refusal === undefined) return undefined
@@ -54,11 +54,11 @@ export const checkPgNum = (context: Context, pool: PoolShape): CommandReply | un
 }
 
 const checkPgNumByRule = (
-  { committed, options }: Context,
+  { services, options }: Context,
   ignored: readonly bigint[],
   { id, pgNum, size, crushRule }: PoolShape,
 ): CommandReply | undefined => {
-  const { map } = committed.osdmap
+  const { map } = services.osdmap
   const perOsdMax = options.int('mon_max_pg_per_osd')
   const osdCount = Math.max(devicesOfRule(map.crush, crushRule).size, OSDS_MIN)
   const otherPgReplicas = countReplicas(map, new Set([id, ...ignored]), crushRule)
@@ -78,7 +78,7 @@ const checkPgNumOverall = (
   ignored: readonly bigint[],
   { id: pool, pgNum, size }: PoolShape,
 ): CommandReply | undefined => {
-  const { map } = context.committed.osdmap
+  const { map } = context.services.osdmap
   const perOsdMax = context.options.int('mon_max_pg_per_osd')
   const osdCount = Math.max(countInOsds(map), OSDS_MIN)
   const max = perOsdMax * osdCount
@@ -97,12 +97,12 @@ const checkPgNumOverall = (
  * Source: ceph src/crush/CrushWrapper.cc CrushWrapper::check_crush_rule.
  */
 export const checkRuleFits = (
-  { committed, release }: Context,
+  { services, release }: Context,
   ruleId: number,
   type: number,
   size: number,
 ): CommandReply | undefined => {
-  const rule = committed.osdmap.map.crush.rules[ruleId]
+  const rule = services.osdmap.map.crush.rules[ruleId]
   if (rule === undefined || poolTypeOfRule(rule) !== type)
     return failed(
       ERRNO.EINVAL,
@@ -150,7 +150,7 @@ export const defaultMinSize = (options: OptionsView, size: number): number => {
  * Source: ceph src/crush/CrushWrapper.cc CrushWrapper::get_osd_pool_default_crush_replicated_ruleset.
  */
 export const defaultReplicatedRule = (context: Context): number | undefined => {
-  const { rules } = context.committed.osdmap.map.crush
+  const { rules } = context.services.osdmap.map.crush
   const configured = context.options.int('osd_pool_default_crush_rule')
   if (configured >= 0) return rules[configured] === undefined ? undefined : configured
   const firstRuleId = rules.findIndex((rule) => rule?.type === RULE_TYPE_REPLICATED)

@@ -22,11 +22,11 @@ export const updatePoolQuotas = (
   context: Context,
   pending: OsdmapPending,
 ): { readonly pending: OsdmapPending; readonly texts: readonly QuotaLogEntry[] } => {
-  const { map } = context.committed.osdmap
+  const { map } = context.services.osdmap
   const texts: QuotaLogEntry[] = []
   let next = pending
   for (const [id, pool] of sortedEntries(map.pools, byBigint)) {
-    const sums = context.committed.mgrstat.digest.poolSums.get(Number(id))?.stats
+    const sums = context.services.mgrstat.digest.poolSums.get(Number(id))?.stats
     if (sums === undefined) continue
     const name = map.poolNames.get(id) ?? ''
     const { numBytes, numObjects } = sums

@@ -70,7 +70,7 @@ const checkDedupTier = (pool: Pool, input: PoolVariableInput): CheckedInput => {
   if (E.isRight(input.integer)) return refuseInvalid("expecting value 'pool name'")
   if (pool.type === POOL_TYPE.erasure)
     return refuse(ERRNO.ENOTSUP, `pool '${input.poolName}' is an ec pool, which cannot be a base tier`)
-  const id = poolIdOfName(input.context.committed.osdmap.map, input.text)
+  const id = poolIdOfName(input.context.services.osdmap.map, input.text)
   return id === undefined
     ? refuse(ERRNO.ENOENT, `unrecognized pool '${input.text}'`)
     : E.right({ ...input, integer: E.right(id) })

@@ -82,8 +82,7 @@ export const setMinSize = (pool: Pool, input: SizeInput): PoolChange => {
 
 const loadPoolErasureCode = (pool: Pool, context: Context): E.Either<CommandReply, ErasureCode> =>
   loadErasureCode(
-    context.committed.osdmap.map.erasureCodeProfiles.get(pool.erasureCodeProfile) ??
-      new Map<string, string>(),
+    context.services.osdmap.map.erasureCodeProfiles.get(pool.erasureCodeProfile) ?? new Map<string, string>(),
     context,
   )
 
@@ -209,7 +208,7 @@ const setAutoscaleMode: PoolSetter = (pool, { text }) => {
 }
 
 const setCrushRule: PoolSetter = (pool, { text, context }) => {
-  const { map } = context.committed.osdmap
+  const { map } = context.services.osdmap
   const rule = [...map.crush.ruleNames].find(([, name]) => name === text)?.[0]
   if (rule === undefined) return refuse(ERRNO.ENOENT, `crush rule ${text} does not exist`)
   const refusal = checkRuleFits(context, rule, pool.type, pool.size)
@@ -261,7 +260,7 @@ const setAllowEcOptimizations: PoolSetter = (pool, input) =>
   withBool(input, (isSet) => {
     if (pool.type !== POOL_TYPE.erasure)
       return refuseInvalid('allow_ec_optimizations can only be enabled for an erasure coded pool')
-    const { map } = input.context.committed.osdmap
+    const { map } = input.context.services.osdmap
     if (isSet)
       return E.map((next: Pool) => withShardFields(map, next))(withEcOptimizations(pool, input.context))
     return hasFlag(pool, POOL_FLAG.EC_OPTIMIZATIONS)
@@ -270,7 +269,7 @@ const setAllowEcOptimizations: PoolSetter = (pool, input) =>
   })
 
 const withEcOptimizations = (pool: Pool, context: Context): ReturnType<PoolSetter> => {
-  const { map } = context.committed.osdmap
+  const { map } = context.services.osdmap
   if (map.requireOsdRelease < RELEASE.tentacle)
     return refuseInvalid(
       'All OSDs must be upgraded to tentacle or later before setting allow_ec_optimizations',
@@ -307,7 +306,7 @@ const rawFlagsSetter =
   (pool, { sure, integer, context }) => {
     if (!sure) return refuseInvalid('This is a development tool and should not be used in production.')
     if (E.isLeft(integer)) return refuseInvalid('expecting integer value')
-    const isStored = context.committed.osdmap.map.requireOsdRelease >= SINCE.poolShardFields
+    const isStored = context.services.osdmap.map.requireOsdRelease >= SINCE.poolShardFields
     const bits = BigInt.asUintN(64, integer.right) & ~(isStored ? 0n : POOL_FLAG.SPLIT_READS)
     return E.right({ ...pool, flags: isSet ? pool.flags | bits : pool.flags & ~bits })
   }

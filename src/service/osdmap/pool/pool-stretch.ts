@@ -40,7 +40,7 @@ export const withStretchArgs = (
   args: StretchArgs,
 ): PoolChange => {
   const { crush_rule: name, size, min_size: minSize, yes_i_really_mean_it: sure = false } = args
-  const { crush } = context.committed.osdmap.map
+  const { crush } = context.services.osdmap.map
   if (name === '') return refuseInvalid('crush_rule must be provided')
   const crushRule = ruleIdOfName(crush, name)
   if (crushRule === undefined) return refuse(ERRNO.ENOENT, `crush rule ${name} does not exist`)

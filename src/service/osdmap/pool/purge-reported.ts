@@ -13,11 +13,11 @@ const SNAPS_MAX_DEFAULT = 100_000n
 
 /** `pending` with the snapshots that the manager's digest reports as purged; the same object when none is new. */
 export const withReportedPurges = (context: Context, pending: OsdmapPending): OsdmapPending => {
-  const { map } = context.committed.osdmap
+  const { map } = context.services.osdmap
   const limit = BigInt(context.options.int('mon_max_snap_prune_per_epoch')) || SNAPS_MAX_DEFAULT
   const purged = new Map<bigint, SnapIntervals>()
   let count = 0n
-  for (const [pool, reported] of sortedEntries(context.committed.mgrstat.digest.purgedSnaps, byBigint)) {
+  for (const [pool, reported] of sortedEntries(context.services.mgrstat.digest.purgedSnaps, byBigint)) {
     const queue = map.removedSnapsQueue.get(pool)
     if (queue === undefined || !map.pools.has(pool) || count >= limit) continue
     const unrecordedRanges = takeUnrecordedRanges(context, pool, firstRangesUpTo(limit - count, reported))

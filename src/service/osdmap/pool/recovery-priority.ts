@@ -19,7 +19,7 @@ export const scalePriorities = (
   context: Context,
   { osdmap: pending }: ServicePendings,
 ): UpdateResult | undefined => {
-  const { pools } = context.committed.osdmap.map
+  const { pools } = context.services.osdmap.map
   let [lowest, highest] = [-PRIORITY_MAX, PRIORITY_MAX]
   for (const pool of pools.values()) {
     lowest = Math.min(lowest, priorityOf(pool))

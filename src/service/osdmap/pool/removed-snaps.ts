@@ -8,7 +8,7 @@ import { purgedRangeOf } from './snap-key.ts'
 
 /** Whether a snapshot is queued for removal or already purged. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::_is_removed_snap. */
 export const isRemovedSnap = (context: Context, pool: bigint, snap: bigint): boolean =>
-  hasSnap(context.committed.osdmap.map.removedSnapsQueue.get(pool) ?? NO_SNAPS, snap) ||
+  hasSnap(context.services.osdmap.map.removedSnapsQueue.get(pool) ?? NO_SNAPS, snap) ||
   purgedRangeOf(context.store, pool, snap) !== undefined
 
 /** `pending` with `snaps` added to the snapshots that OSDs must trim. */

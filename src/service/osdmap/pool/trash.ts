@@ -65,7 +65,7 @@ const withRuleRenamed = (
  * takes an existing rule of its name, whatever its profile says.
  */
 export const withRuleInTrash = (context: Context, pending: OsdmapPending, id: bigint): OsdmapPending => {
-  const { map } = context.committed.osdmap
+  const { map } = context.services.osdmap
   const pool = nextPool(context, pending, id)
   const isUsed = [...new Map([...map.pools, ...pending.inc.newPools])].some(
     ([other, { crushRule }]) =>
@@ -122,7 +122,7 @@ export const restoreFromTrash = (
   const poolApplications = [...pool.applicationMetadata].filter(
     ([application]) => application !== TRASH_APPLICATION,
   )
-  const { map } = context.committed.osdmap
+  const { map } = context.services.osdmap
   const withRule = withRuleRenamed(map, pending, pool.crushRule, (rule) => rule.replace(TRASH_PREFIX, ''))
   return withPool(withRule, id, {
     ...pool,

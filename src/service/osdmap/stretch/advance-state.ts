@@ -23,7 +23,7 @@ export const advanceStretchState = (
   context: Context,
   pendings: ServicePendings,
 ): UpdateResult | undefined => {
-  const { stretchMode } = context.committed.osdmap.map
+  const { stretchMode } = context.services.osdmap.map
   if (!stretchMode.enabled || !context.monmap.stretchModeEnabled || pendings.monmap.isChanged)
     return undefined
   const transition = nextTransition(context, pendings)
@@ -33,7 +33,7 @@ export const advanceStretchState = (
 }
 
 const nextTransition = (context: Context, pendings: ServicePendings): Transition => {
-  const { degraded, recovering } = context.committed.osdmap.map.stretchMode
+  const { degraded, recovering } = context.services.osdmap.map.stretchMode
   if (degraded === 0) return checkSiteLoss(context, pendings)
   const corrected = correctDegradedPools(context, pendings)
   if (corrected !== undefined) return corrected
@@ -42,8 +42,8 @@ const nextTransition = (context: Context, pendings: ServicePendings): Transition
 }
 
 const checkSiteLoss = (context: Context, pendings: ServicePendings): Transition => {
-  const { committed, monmap } = context
-  const { map } = committed.osdmap
+  const { services, monmap } = context
+  const { map } = services.osdmap
   const tiebreaker = siteOfMon(map, monmap, monmap.tiebreakerMon)
   const monsByDeadSite = deadSites(context)
   const lostSites = [...monsByDeadSite.keys(), ...sitesWithoutMons(context)].filter((site) => {
@@ -67,18 +67,18 @@ const checkSiteLoss = (context: Context, pendings: ServicePendings): Transition 
 }
 
 // Differs (safe): Recovery of a lost site waits until both sites have an OSD that is up. In Ceph the boot of any OSD can start it.
-const isLostSiteBack = ({ committed, options }: Context): boolean => {
-  const { map } = committed.osdmap
+const isLostSiteBack = ({ services, options }: Context): boolean => {
+  const { map } = services.osdmap
   const osds = osdIds(map)
   const upOsds = osds.filter((osd) => osdIsUp(map, osd))
   if (upOsds.length / osds.length <= options.float('mon_stretch_cluster_recovery_ratio')) return false
   return new Set(upOsds.flatMap((osd) => siteOfOsd(map, osd) ?? [])).size >= map.stretchMode.bucketCount
 }
 
-const hasRecovered = ({ committed, steadyMs, options }: Context, { osdmap }: ServicePendings): boolean => {
+const hasRecovered = ({ services, steadyMs, options }: Context, { osdmap }: ServicePendings): boolean => {
   const { recoveringSinceMs } = osdmap.leaderState
   if (recoveringSinceMs === undefined) return false
   if (steadyMs - recoveringSinceMs <= options.ms('mon_stretch_recovery_min_wait')) return false
-  const { numPg, numPgActive, pgSum } = committed.mgrstat.digest
+  const { numPg, numPgActive, pgSum } = services.mgrstat.digest
   return numPgActive === numPg && pgSum.stats.numObjectsDegraded === 0n
 }

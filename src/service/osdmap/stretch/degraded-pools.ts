@@ -10,8 +10,8 @@ import { mandatoryMember, siteOfBucket } from './peering-bucket.ts'
 import type { Transition } from './transition.ts'
 
 /** Returns `pool` itself if it needs no correction. */
-const corrected = ({ committed, options }: Context, pool: Pool): Pool => {
-  const { crush, stretchMode } = committed.osdmap.map
+const corrected = ({ services, options }: Context, pool: Pool): Pool => {
+  const { crush, stretchMode } = services.osdmap.map
   if (!isStretchPool(pool) || pool.peeringCrushBucketBarrier !== stretchMode.bucket) return pool
   const { peeringCrushMandatoryMember: member, peeringCrushBucketTarget: target, size } = pool
   if (member === CRUSH_ITEM_NONE)
@@ -30,7 +30,7 @@ const corrected = ({ committed, options }: Context, pool: Pool): Pool => {
 
 export const correctDegradedPools = (context: Context, { osdmap }: ServicePendings): Transition => {
   let next = osdmap
-  for (const id of context.committed.osdmap.map.pools.keys()) {
+  for (const id of context.services.osdmap.map.pools.keys()) {
     const before = nextPool(context, next, id)
     const pool = corrected(context, before)
     if (pool !== before) next = withPool(next, id, withOpsResent(pool, next.inc.epoch))

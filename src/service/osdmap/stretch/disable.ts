@@ -23,7 +23,7 @@ export const withStretchModeDisabled = (
   ruleName: string,
 ): E.Either<CommandReply, OsdmapPending> => {
   const { options } = context
-  const { crush, pools, stretchMode } = context.committed.osdmap.map
+  const { crush, pools, stretchMode } = context.services.osdmap.map
   const invalidArgs = (text: string) => E.left(failed(ERRNO.EINVAL, text))
   if (stretchMode.recovering !== 0)
     return E.left(failed(ERRNO.EBUSY, 'stretch mode is currently recovering and cannot be disabled'))
@@ -52,7 +52,7 @@ export const withStretchModeDisabled = (
     peeringCrushBucketBarrier: 0,
     peeringCrushMandatoryMember: CRUSH_ITEM_NONE,
   }
-  const fixedSize = checkResizable(context.committed.osdmap.map, poolSettings)
+  const fixedSize = checkResizable(context.services.osdmap.map, poolSettings)
   if (fixedSize !== undefined) return E.left(fixedSize)
   return E.right(
     [...pools.keys()].reduce(

@@ -26,10 +26,10 @@ const invalidReply = (text: string): CommandReply => failed(ERRNO.EINVAL, text)
 
 /** The error reply if the pools cannot be stretched; otherwise undefined. */
 export const checkStretchablePools = (
-  { committed, options }: Context,
+  { services, options }: Context,
   rule: string,
 ): CommandReply | undefined => {
-  const { crush, pools, poolNames } = committed.osdmap.map
+  const { crush, pools, poolNames } = services.osdmap.map
   const ruleId = ruleIdOfName(crush, rule)
   // As in Ceph, the message contains -ENOENT instead of the rule's name.
   if (ruleId === undefined) return failed(ERRNO.ENOENT, `unrecognized crush rule ${-ERRNO.ENOENT}`)
@@ -65,7 +65,7 @@ export const withStretchModeEnabled = (
   divider: string,
 ): E.Either<CommandReply, OsdmapPending> => {
   const { options } = context
-  const { crush, pools } = context.committed.osdmap.map
+  const { crush, pools } = context.services.osdmap.map
   const type = [...crush.typeNames].find(([, name]) => name === divider)?.[0]
   if (type === undefined) return E.left(failed(ERRNO.ENOENT, `${divider} is not a valid crush bucket type`))
   const sites = bucketsOfType(crush, type)
@@ -97,7 +97,7 @@ export const withStretchModeEnabled = (
     size: options.int('mon_stretch_pool_size'),
     minSize: options.int('mon_stretch_pool_min_size'),
   }
-  const fixedSize = checkResizable(context.committed.osdmap.map, poolSettings)
+  const fixedSize = checkResizable(context.services.osdmap.map, poolSettings)
   if (fixedSize !== undefined) return E.left(fixedSize)
   const newStretchMode = { enabled: true, bucketCount: SITE_COUNT, degraded: 0, recovering: 0, bucket: type }
   return E.right(

@@ -31,7 +31,7 @@ export const dataSites = ({ crush, stretchMode }: OsdMap): readonly string[] =>
  * monitors: any further bucket of the dividing type does not count as a site.
  */
 export const sitesWithoutMons = ({
-  committed: {
+  services: {
     osdmap: { map },
   },
   monmap,
@@ -45,15 +45,15 @@ export const sitesWithoutMons = ({
 }
 
 /** In stretch mode, the monitors whose site is `site`. */
-export const monsAtSite = ({ committed, monmap }: Context, site: string): readonly string[] =>
+export const monsAtSite = ({ services, monmap }: Context, site: string): readonly string[] =>
   monmap.stretchModeEnabled
-    ? monmap.ranks.filter((name) => siteOfMon(committed.osdmap.map, monmap, name) === site)
+    ? monmap.ranks.filter((name) => siteOfMon(services.osdmap.map, monmap, name) === site)
     : []
 
 /** Sites with a monitor in the quorum. */
-export const liveSites = ({ committed, monmap, quorum }: Context): ReadonlySet<string> =>
+export const liveSites = ({ services, monmap, quorum }: Context): ReadonlySet<string> =>
   new Set(
-    quorum.ranks.flatMap((rank) => siteOfMon(committed.osdmap.map, monmap, monmap.ranks[rank] ?? '') ?? []),
+    quorum.ranks.flatMap((rank) => siteOfMon(services.osdmap.map, monmap, monmap.ranks[rank] ?? '') ?? []),
   )
 
 /**
@@ -61,11 +61,11 @@ export const liveSites = ({ committed, monmap, quorum }: Context): ReadonlySet<s
  * Source: ceph src/mon/Monitor.cc Monitor::do_stretch_mode_election_work.
  */
 export const deadSites = (context: Context): ReadonlyMap<string, readonly string[]> => {
-  const { committed, monmap } = context
+  const { services, monmap } = context
   const live = liveSites(context)
   const dead = new Map<string, string[]>()
   for (const name of monmap.ranks) {
-    const site = siteOfMon(committed.osdmap.map, monmap, name)
+    const site = siteOfMon(services.osdmap.map, monmap, name)
     if (site !== undefined && !live.has(site)) dead.getOrInsert(site, []).push(name)
   }
   return dead

@@ -29,12 +29,12 @@ export const enterDegradedMode = (
   remainingSite: number,
   lostMons: readonly string[],
 ): Transition => {
-  const { stretchMode } = context.committed.osdmap.map
+  const { stretchMode } = context.services.osdmap.map
   const degradedMode = { ...stretchMode, degraded: stretchMode.bucketCount - 1, recovering: 0 }
   return {
     osdmap: withStretch(context, osdmap, degradedMode, (pool) => ({
       peeringCrushBucketCount: degradedMode.degraded,
-      peeringCrushMandatoryMember: mandatoryMember(context.committed.osdmap.map.crush, pool, remainingSite),
+      peeringCrushMandatoryMember: mandatoryMember(context.services.osdmap.map.crush, pool, remainingSite),
       minSize: Math.trunc(pool.minSize / 2),
     })),
     ...(lostMons.length === 0
@@ -52,7 +52,7 @@ export const enterDegradedMode = (
  * waits.
  */
 export const whyNoRecovery = (context: Context): string | undefined => {
-  const { map } = context.committed.osdmap
+  const { map } = context.services.osdmap
   if (!map.stretchMode.enabled || map.stretchMode.degraded === 0) return whyNotDegraded(map.stretchMode)
   if (map.stretchMode.recovering !== 0) return 'the cluster is already in recovery stretch mode'
   const monsByDeadSite = deadSites(context)
@@ -67,7 +67,7 @@ export const whyNoRecovery = (context: Context): string | undefined => {
 
 /** Why healthy stretch mode cannot begin now; undefined if a recovery is under way. */
 export const whyNotHealthy = (context: Context): string | undefined => {
-  const { stretchMode } = context.committed.osdmap.map
+  const { stretchMode } = context.services.osdmap.map
   if (!stretchMode.enabled || stretchMode.degraded === 0) return whyNotDegraded(stretchMode)
   return stretchMode.recovering === 0
     ? `recovery has not begun: ${whyNoRecovery(context) ?? "run 'ceph osd force_recovery_stretch_mode' first"}`
@@ -79,14 +79,14 @@ const whyNotDegraded = ({ enabled }: StretchMode): string =>
 
 /** Enters recovery stretch mode, in which PGs recover onto the site that was lost. */
 export const enterRecoveryMode = (context: Context, { osdmap }: ServicePendings): Transition => {
-  const { stretchMode } = context.committed.osdmap.map
+  const { stretchMode } = context.services.osdmap.map
   if (whyNoRecovery(context) !== undefined) return undefined
   return { osdmap: withStretch(context, osdmap, { ...stretchMode, recovering: 1 }, () => ({})) }
 }
 
 /** Enters healthy stretch mode, in which PGs require both sites again. */
 export const enterHealthyMode = (context: Context, { osdmap, monmap }: ServicePendings): Transition => {
-  const { stretchMode } = context.committed.osdmap.map
+  const { stretchMode } = context.services.osdmap.map
   if (whyNotHealthy(context) !== undefined) return undefined
   return {
     osdmap: withStretch(context, osdmap, { ...stretchMode, degraded: 0, recovering: 0 }, () => ({
@@ -128,7 +128,7 @@ const withStretch = (
   newStretchMode: StretchMode,
   change: (pool: Pool) => Partial<Pool>,
 ): OsdmapPending =>
-  [...context.committed.osdmap.map.pools]
+  [...context.services.osdmap.map.pools]
     .filter(([, old]) => isStretchPool(old))
     .reduce(
       (next, [id]) => {

@@ -26,7 +26,7 @@ export const withPools = (
   names: readonly string[],
   run: (...pools: readonly NamedPool[]) => UpdateResult,
 ): CommandUpdate => {
-  const { map } = context.committed.osdmap
+  const { map } = context.services.osdmap
   const namedPools: NamedPool[] = []
   for (const name of names) {
     const pool = lookUpPool(map, name)
@@ -99,4 +99,4 @@ export const checkRemoveTier = (
 
 /** Number of objects in a pool, according to the manager. */
 export const countObjects = (context: Context, pool: bigint): bigint =>
-  context.committed.mgrstat.digest.poolSums.get(Number(pool))?.stats.numObjects ?? 0n
+  context.services.mgrstat.digest.poolSums.get(Number(pool))?.stats.numObjects ?? 0n

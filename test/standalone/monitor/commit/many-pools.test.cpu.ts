@@ -39,10 +39,10 @@ describe('the devices of a rule that many pools use', () => {
   it('are listed once to check the PGs of many new pools', () => {
     const { map, walks } = watched()
     const { context, state } = freshOsdmap()
-    const committed = { ...context.committed, osdmap: { ...state, map } }
+    const services = { ...context.services, osdmap: { ...state, map } }
     const refusalOf = (pgNum: number): string | undefined =>
       checkPgNum(
-        { ...context, committed, release: RELEASE.reef },
+        { ...context, services, release: RELEASE.reef },
         { id: undefined, pgNum, size: 3, crushRule: 0 },
       )?.text
     for (let i = 0; i < POOLS; i++) assert.equal(refusalOf(8), undefined)

@@ -46,7 +46,7 @@ const plain = (value: unknown): unknown => {
   return fields
 }
 
-const fromScratch = <N extends ServiceName>(context: Context, name: N): Context['committed'][N] =>
+const fromScratch = <N extends ServiceName>(context: Context, name: N): Context['services'][N] =>
   SERVICES[name].updateFromPaxos(context, SERVICES[name].initial, 'everything')
 
 describe('services that read only what a commit has changed', () => {

@@ -42,7 +42,7 @@ const recorded = (): Harness<'auth'> => {
   const store = StoreView.empty.apply(transactionOf(recordedOps('fresh-paxos-3.bin')))
   const context = { ...harness.context, store, globalIds: { lastAllocated: 4096n, max: 4096n } }
   const auth = authService.updateFromPaxos(context, authService.initial, 'everything')
-  harness.context = { ...context, committed: { ...context.committed, auth } }
+  harness.context = { ...context, services: { ...context.services, auth } }
   return harness
 }
 

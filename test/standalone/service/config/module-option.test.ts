@@ -10,7 +10,7 @@ const INT = 1
 const described = (changes: Partial<ModuleOption>): Readonly<Record<string, unknown>> => {
   const option = moduleOption('pause', { type: INT, desc: 'how long', ...changes })
   const module = { name: 'm', canRun: true, errorString: '', options: new Map([['pause', option]]) }
-  const context = { committed: { mgr: { map: { availableModules: [module] } } } } as unknown as Context
+  const context = { services: { mgr: { map: { availableModules: [module] } } } } as unknown as Context
   const found = findOption(context, 'mgr/m/pause')
   assert.ok(found)
   return optionJson(found)

@@ -80,7 +80,7 @@ describe('monitors that cannot reach each other', () => {
       context.monmap,
     )
     const osdmap = { ...INITIAL_OSDMAP_STATE, map: emptyOsdMap(defaultCrushMap()) }
-    assert.deepEqual(detailAfter({ ...context, monmap, committed: { ...context.committed, osdmap } }, 9001), [
+    assert.deepEqual(detailAfter({ ...context, monmap, services: { ...context.services, osdmap } }, 9001), [
       'Netsplit detected between room-b and room-c',
     ])
   })

@@ -39,9 +39,9 @@ const contextOf = (versions: readonly string[], now: number): Context => {
   )
   return {
     ...context,
-    committed: {
-      ...context.committed,
-      monmap: { ...context.committed.monmap, metadata },
+    services: {
+      ...context.services,
+      monmap: { ...context.services.monmap, metadata },
       osdmap: INITIAL_OSDMAP_STATE,
       mgr: INITIAL_MGR_STATE,
       mdsmap: INITIAL_MDSMAP_STATE,
@@ -103,11 +103,11 @@ describe('daemons that run different versions of Ceph', () => {
       )
     })
     const context = contextOf(['16.2.15'], NOW)
-    const map = { ...context.committed.osdmap.map, osds: Array.from({ length: osds }, () => UP) }
+    const map = { ...context.services.osdmap.map, osds: Array.from({ length: osds }, () => UP) }
     const large: Context = {
       ...context,
       store: StoreView.empty.apply(transactionOf(ops)),
-      committed: { ...context.committed, osdmap: { ...context.committed.osdmap, map } },
+      services: { ...context.services, osdmap: { ...context.services.osdmap, map } },
     }
     const ticks = [updateVersions(large, UNCHECKED_VERSIONS)]
     while (ticks.length < 10 && ticks.at(-1)?.scan !== undefined)
@@ -147,7 +147,7 @@ describe('OSDs that use Filestore', () => {
     const plain = { ...contextOf([], NOW), release: 17 }
     const leaderChecks = new Map(filestoreHealth(plain, 2))
     const health = { ...INITIAL_HEALTH_STATE, leaderChecks }
-    const context = { ...plain, committed: { ...plain.committed, health } }
+    const context = { ...plain, services: { ...plain.services, health } }
     assert.equal(healthService.createPending(context).versions.filestores, 2)
   })
 })

@@ -124,9 +124,9 @@ describe('the summary of the log', () => {
   it('is stored every mon_log_full_interval versions, one version late, and no later version is trimmed', () => {
     const monitor = new SmallMonitor('logm', FSID)
     for (let seq = 1; seq <= 110; seq++) monitor.message(mlog(entry(seq)))
-    const { store, committed, options } = monitor.context
+    const { store, services, options } = monitor.context
     assert.deepEqual([...store.keys('logm', 'full_')], ['full_102', 'full_51', 'full_latest'])
-    assert.deepEqual(updateFromPaxos(monitor.context, INITIAL_LOG_STATE).summary, committed.logm.summary)
+    assert.deepEqual(updateFromPaxos(monitor.context, INITIAL_LOG_STATE).summary, services.logm.summary)
     const keepsOne = {
       ...options,
       int: (name: string) => (name === 'mon_max_log_epochs' ? 1 : assert.fail(name)),

@@ -37,7 +37,7 @@ const mdsMapOf = (cluster: FsCluster, fscid = 1): MdsMap => {
 
 const isFenced = (cluster: FsCluster, { session }: Daemon): boolean =>
   session.addrs.every((addr) =>
-    cluster.context.committed.osdmap.map.blocklist.has(addrKey(withType(addr, 'any'))),
+    cluster.context.services.osdmap.map.blocklist.has(addrKey(withType(addr, 'any'))),
   )
 
 /** A file system with one active and one standby daemon. */
@@ -135,7 +135,7 @@ describe('a metadata server', () => {
     assert.ok(isFenced(cluster, a))
     assert.equal(b.state, REPLAY)
     const { lastFailureOsdEpoch } = mdsMapOf(cluster)
-    assert.equal(lastFailureOsdEpoch, cluster.context.committed.osdmap.map.epoch)
+    assert.equal(lastFailureOsdEpoch, cluster.context.services.osdmap.map.epoch)
     b.become(RECONNECT, REJOIN, CLIENTREPLAY, ACTIVE)
     assert.equal(b.state, ACTIVE)
   })
@@ -278,7 +278,7 @@ describe('a metadata server', () => {
     cluster.tick()
     cluster.ok({ prefix: 'fs fail', fs_name: 'fs' })
     assert.ok(isFenced(cluster, a))
-    assert.equal(mdsMapOf(cluster).lastFailureOsdEpoch, cluster.context.committed.osdmap.map.epoch)
+    assert.equal(mdsMapOf(cluster).lastFailureOsdEpoch, cluster.context.services.osdmap.map.epoch)
   })
 
   it('that prefers a file system replaces an active daemon without that preference', () => {

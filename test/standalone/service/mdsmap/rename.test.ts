@@ -21,7 +21,7 @@ const close = (cluster: FsCluster, name: string): void => {
 
 /** For each pool of a file system, the file system that its application tag names. */
 const tagsOf = ({ context }: FsCluster, name: string): readonly unknown[] => {
-  const { map } = context.committed.osdmap
+  const { map } = context.services.osdmap
   const pools = [...map.poolNames].filter(([, pool]) => pool.startsWith(`${name}.`))
   return pools.map(([id]) =>
     [...(map.pools.get(id)?.applicationMetadata.get('cephfs')?.values() ?? [])].join(),

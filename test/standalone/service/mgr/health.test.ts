@@ -54,7 +54,7 @@ describe('a cluster without a manager', () => {
     const hadOne = (sinceMs: number): Harness<'mgr'> => {
       const { context, state } = cluster
       const mgr = { ...state, everHadActive: true, inactiveSinceMs: context.now - sinceMs }
-      return new Harness(mgrService, { ...context, committed: { ...context.committed, mgr } })
+      return new Harness(mgrService, { ...context, services: { ...context.services, mgr } })
     }
     assert.deepEqual(found(hadOne(60_000)), [['MGR_DOWN', HEALTH.WARN]])
     assert.deepEqual(found(hadOne(60_001)), [['MGR_DOWN', HEALTH.ERR]])

@@ -141,7 +141,7 @@ describe('an upmap', () => {
     const { harness, to } = withUpmap()
     const { context, state } = harness
     const map = { ...state.map, pgUpmapItems: new Map([[PG, [[to, to ^ 2] as const]]]) }
-    harness.context = { ...context, committed: { ...context.committed, osdmap: { ...state, map } } }
+    harness.context = { ...context, services: { ...context.services, osdmap: { ...state, map } } }
     harness.keepsLeaderState = true
     run(harness, 'osd set', { key: 'noout' })
     assert.ok(isKept(harness), 'a later epoch checks only what it affects')

@@ -35,7 +35,7 @@ const withExceptions = (): Harness<'osdmap'> => {
   }
   const creatingPgs = { ...NO_CREATING_PGS, lastScanEpoch: epoch, createdPools: new Set([1n]) }
   const osdmap = { ...harness.state, map: { ...map, pgUpmapItems, pgTemp }, creatingPgs }
-  harness.context = { ...harness.context, committed: { ...harness.context.committed, osdmap } }
+  harness.context = { ...harness.context, services: { ...harness.context.services, osdmap } }
   return harness
 }
 

@@ -14,15 +14,15 @@ describe('a further failure report', () => {
     const cluster = smallCluster(OSDS)
     for (const id of [2, 3])
       must(cluster, 'osd crush set', { id, weight: 1, args: ['root=default', 'host=h1'] })
-    const { committed, steadyMs, now } = cluster.context
+    const { services, steadyMs, now } = cluster.context
     const decisions = new Set<boolean>()
     for (let round = 0; round < 300; round++) {
-      const osds = committed.osdmap.map.osds.map((osd) => {
+      const osds = services.osdmap.map.osds.map((osd) => {
         const lag = { laggyIntervalSec: random.pick([0, 0, 30, 200]), laggyProbability: 1 }
         return { ...osd, xinfo: { ...osd.xinfo, ...lag, downStamp: { sec: now / 1000, nsec: 0 } } }
       })
-      const osdmap = { ...committed.osdmap, map: { ...committed.osdmap.map, osds } }
-      const context = { ...cluster.context, committed: { ...committed, osdmap } }
+      const osdmap = { ...services.osdmap, map: { ...services.osdmap.map, osds } }
+      const context = { ...cluster.context, services: { ...services, osdmap } }
       let [{ pending }, wasDown] = [cluster, false]
       for (let reporter = 1; reporter < OSDS; reporter++) {
         const sinceMs = steadyMs - 1000 * random.below(150)

@@ -45,7 +45,7 @@ const clusterOf = (osds: number): Cluster => {
   const { fsid, epoch } = harness.state.map
   const map = { ...harness.state.map, ...largeMap(osds, osds * GROUPS_PER_OSD), fsid, epoch }
   const osdmap = { ...harness.state, map }
-  harness.context = { ...harness.context, committed: { ...harness.context.committed, osdmap } }
+  harness.context = { ...harness.context, services: { ...harness.context.services, osdmap } }
   return harness
 }
 
@@ -55,7 +55,7 @@ const sessionOf = (osd: number): Session =>
 /** One message of each OSD, all for the same proposal. */
 const prepareAll = ({ context }: Cluster, messageOf: (osd: number) => Message): ServicePendings => {
   let pendings = { osdmap: osdmapService.createPending(context) } as ServicePendings
-  for (const osd of context.committed.osdmap.map.osds.keys()) {
+  for (const osd of context.services.osdmap.map.osds.keys()) {
     const request: Request = { session: sessionOf(osd), message: messageOf(osd), tid: 1n, command: undefined }
     pendings = { ...pendings, ...osdmapService.prepareUpdate(context, pendings, request).pendings }
   }
@@ -87,9 +87,9 @@ describe('the work of the leader grows with the number of OSDs, not with its squ
           ?.osdmap ?? osdmap
       const first = osdmapService.createPending(context)
       const heard = tickOf(context.now + 1_000_000, first)
-      assert.equal(heard.leaderState.beacons.size, context.committed.osdmap.map.osds.length)
+      assert.equal(heard.leaderState.beacons.size, context.services.osdmap.map.osds.length)
       const down = tickOf(context.now + 2_000_000, heard)
-      assert.ok(down.inc.newState.size > context.committed.osdmap.map.osds.length / 2)
+      assert.ok(down.inc.newState.size > context.services.osdmap.map.osds.length / 2)
     })
   })
 
@@ -133,7 +133,7 @@ describe('the work of the leader grows with the number of OSDs, not with its squ
       const { map } = cluster.state
       const osds = map.osds.map((osd) => ({ ...osd, state: 1 }))
       const osdmap = { ...cluster.state, map: { ...map, osds } }
-      cluster.context = { ...cluster.context, committed: { ...cluster.context.committed, osdmap } }
+      cluster.context = { ...cluster.context, services: { ...cluster.context.services, osdmap } }
       const pendings = prepareAll(cluster, (osd) => bootAt(map.epoch, osd))
       assert.equal(pendings.osdmap.inc.newUpClient.size, osds.length)
     })

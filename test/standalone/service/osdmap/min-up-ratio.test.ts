@@ -30,7 +30,7 @@ const inOneEpoch = (messagesFor: (map: OsdMap) => readonly (readonly [sender: nu
   } as ServicePendings
   let open: OpenProposal = { pendings, dirty: new Set(), working: NOTHING_PREPARED }
   const lines: string[] = []
-  for (const [sender, message] of messagesFor(context.committed.osdmap.map)) {
+  for (const [sender, message] of messagesFor(context.services.osdmap.map)) {
     const request = { session: sessionOf(sender), message, tid: 1n, command: undefined }
     const step = runStep(context, open, { service: 'osdmap', author: 'daemon' }, (working, fresh) => {
       const query = osdmapService.preprocessQuery(working, request)

@@ -25,7 +25,7 @@ describe('the PGs of a new pool', () => {
     const { state, context } = cluster
     const queue = new Map([[1n, { created: 2, modified: state.map.modified, start: 2n, end: 4n }]])
     const osdmap = { ...state, creatingPgs: { ...state.creatingPgs, pgs: new Map(), queue } }
-    cluster.context = { ...context, committed: { ...context.committed, osdmap } }
+    cluster.context = { ...context, services: { ...context.services, osdmap } }
     must(cluster, 'osd pause')
     const { lastForceOpResend, lastForceOpResendPrenautilus } = firstPool(cluster)
     assert.deepEqual([lastForceOpResend, lastForceOpResendPrenautilus], [3, 3])

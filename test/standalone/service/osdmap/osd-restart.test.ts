@@ -143,7 +143,7 @@ describe('a destroyed OSD', () => {
       const cluster = smallCluster(2, {}, release)
       must(cluster, 'osd down', { ids: ['0'] })
       must(cluster, 'osd destroy-actual', { id: 0, yes_i_really_mean_it: true })
-      const context = { ...cluster.context, committed: { ...INITIAL_SERVICES, osdmap: cluster.state } }
+      const context = { ...cluster.context, services: { ...INITIAL_SERVICES, osdmap: cluster.state } }
       return finishWorkOn(context.store, nodesJson(context, 'osd'))
     })
     assert.deepEqual(lists, [new Map([['h1', [0, 1]]]), new Map([['h1', [1]]])])

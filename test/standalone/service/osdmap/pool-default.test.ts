@@ -8,11 +8,11 @@ const SETTINGS = { osd_pool_default_flag_bulk: 'true', osd_pool_default_flag_ec_
 
 const flagsOf = (type: string, requireOsdRelease: number): bigint => {
   const harness = Harness.created(osdmapService, { options: testOptions(SETTINGS) })
-  const { osdmap } = harness.context.committed
+  const { osdmap } = harness.context.services
   const map = { ...osdmap.map, requireOsdRelease }
   harness.context = {
     ...harness.context,
-    committed: { ...harness.context.committed, osdmap: { ...osdmap, map } },
+    services: { ...harness.context.services, osdmap: { ...osdmap, map } },
   }
   harness.command({ prefix: 'osd pool create', pool: 'p', pool_type: type, pg_num: 1 })
   return [...harness.state.map.pools.values()][0]?.flags ?? 0n

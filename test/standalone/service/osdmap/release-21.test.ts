@@ -222,7 +222,7 @@ describe('release 21', () => {
     })
     const { context, state } = harness
     const osdmap = { ...state, map: { ...state.map, allowCrimson: true } }
-    harness.context = { ...context, committed: { ...context.committed, osdmap } }
+    harness.context = { ...context, services: { ...context.services, osdmap } }
     run('osd pool create', { pool: 'p', pg_num: 4 })
     assert.equal(
       poolFlagNames(harness.state.map.pools.get(1n)!.flags).join(),

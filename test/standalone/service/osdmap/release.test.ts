@@ -84,9 +84,9 @@ describe('an OSD that boots', () => {
 describe('OSDs in a cluster of release 17 or 19', () => {
   const clusterOf = (release: number, requireOsdRelease: number): Harness<'osdmap'> => {
     const harness = freshOsdmap({ release, monmap: { ...monMapOf(FSID), minMonRelease: release } })
-    const { osdmap } = harness.context.committed
+    const { osdmap } = harness.context.services
     const committed = { ...osdmap, map: { ...osdmap.map, requireOsdRelease } }
-    harness.context = { ...harness.context, committed: { ...harness.context.committed, osdmap: committed } }
+    harness.context = { ...harness.context, services: { ...harness.context.services, osdmap: committed } }
     return harness
   }
 

@@ -76,7 +76,7 @@ describe('an OSD that missed maps', () => {
     const { digest } = INITIAL_MGRSTAT_STATE
     const reported = { ...digest, purgedSnaps: new Map([[1n, [[3n, 2n]]] as const]) }
     const mgrstat = { ...INITIAL_MGRSTAT_STATE, digest: reported }
-    harness.context = { ...harness.context, committed: { ...harness.context.committed, mgrstat } }
+    harness.context = { ...harness.context, services: { ...harness.context.services, mgrstat } }
     harness.tick()
     const { epoch, removedSnapsQueue } = harness.state.map
     assert.equal(removedSnapsQueue.size, 0)
@@ -96,7 +96,7 @@ describe('purged snapshots', () => {
     const purged = [2n, 4n, 6n, 8n, 10n].map((id) => [id, 1n] as const)
     const mgrstat = { ...INITIAL_MGRSTAT_STATE, digest: { ...digest, purgedSnaps: new Map([[1n, purged]]) } }
     const options = testOptions({ mon_max_snap_prune_per_epoch: '2' })
-    harness.context = { ...harness.context, options, committed: { ...harness.context.committed, mgrstat } }
+    harness.context = { ...harness.context, options, services: { ...harness.context.services, mgrstat } }
     harness.tick()
     assert.deepEqual(harness.state.map.removedSnapsQueue.get(1n), purged.slice(2))
   })

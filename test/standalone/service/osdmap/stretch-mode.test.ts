@@ -276,11 +276,11 @@ describe('a cluster that is stretched over two sites', () => {
   it('checks the locations at the election after a new monmap, also before any other health check', () => {
     const harness = stretchedSites()
     const monmap = { ...harness.context.monmap, epoch: 2, tiebreakerMon: 'a' }
-    const committed = {
-      ...harness.context.committed,
+    const services = {
+      ...harness.context.services,
       health: { ...healthService.initial, lastCommitted: 1n },
     }
-    const context = { ...harness.context, release: RELEASE.tentacle, monmap, committed }
+    const context = { ...harness.context, release: RELEASE.tentacle, monmap, services }
     const pendings = {
       ...harness.otherPendings,
       health: healthService.createPending(context),

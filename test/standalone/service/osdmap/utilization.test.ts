@@ -10,10 +10,10 @@ describe('osd utilization', () => {
   assert.ok(E.isRight(recorded))
   const replyFor = (map: OsdMap, format = 'plain'): string => {
     const harness = freshOsdmap()
-    const { committed } = harness.context
+    const { services } = harness.context
     harness.context = {
       ...harness.context,
-      committed: { ...committed, osdmap: { ...committed.osdmap, map } },
+      services: { ...services, osdmap: { ...services.osdmap, map } },
     }
     return harness.command({ prefix: 'osd utilization', format }).data.toString()
   }

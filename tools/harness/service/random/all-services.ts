@@ -32,14 +32,14 @@ const NEW_CLUSTER = testContext(INITIAL_SERVICES, {
 export class AllServices extends Harness<'osdmap'> {
   /** A new cluster, or with `store` a leader that has just read that store. */
   constructor(store?: StoreView, context = NEW_CLUSTER) {
-    super(SERVICES.osdmap, { ...context, committed: INITIAL_SERVICES }, SERVICE_ORDER)
+    super(SERVICES.osdmap, { ...context, services: INITIAL_SERVICES }, SERVICE_ORDER)
     this.keepsLeaderState = true
     if (store === undefined) this.createInitial()
     else for (const name of SERVICE_ORDER) this.load(name, store)
   }
 
   get services(): ServiceStates {
-    return this.context.committed
+    return this.context.services
   }
 
   override commit(ops: readonly Op[]): void {
@@ -59,8 +59,8 @@ export class AllServices extends Harness<'osdmap'> {
   private load<N extends ServiceName>(name: N, store: StoreView): void {
     const service = SERVICES[name]
     const state = service.updateFromPaxos({ ...this.context, store }, service.initial, 'everything')
-    const committed: ServiceStates = { ...this.services, [name]: state }
-    const monmap = name === 'monmap' ? committed.monmap.map : this.context.monmap
-    this.context = { ...this.context, store, committed, monmap }
+    const services: ServiceStates = { ...this.services, [name]: state }
+    const monmap = name === 'monmap' ? services.monmap.map : this.context.monmap
+    this.context = { ...this.context, store, services, monmap }
   }
 }

@@ -10,8 +10,8 @@ export const crushClassLsOsd = serviceCommand({
   help: 'list all osds belonging to the specific <class>',
   module: 'osd',
   perms: 'r',
-  query: ({ committed }, _request, command) => {
-    const { crush } = committed.osdmap.map
+  query: ({ services }, _request, command) => {
+    const { crush } = services.osdmap.map
     const osds = [...crush.deviceClasses.keys()]
       .filter((id) => id >= 0 && classOfItem(crush, id) === command.args.class)
       .sort((a, b) => a - b)

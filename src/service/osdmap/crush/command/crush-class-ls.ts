@@ -9,9 +9,9 @@ export const crushClassLs = serviceCommand({
   help: 'list all crush device classes',
   module: 'osd',
   perms: 'r',
-  query: ({ committed }, _request, command) =>
+  query: ({ services }, _request, command) =>
     alwaysJson(
       command,
-      sortedEntries(committed.osdmap.map.crush.classNames, byNumber).map(([, name]) => name),
+      sortedEntries(services.osdmap.map.crush.classNames, byNumber).map(([, name]) => name),
     ),
 })

@@ -17,7 +17,7 @@ export const crushClassRm = serviceCommand({
   perms: 'rw',
   absent: '(22) Invalid argument',
   update: (context, pendings, request, { args: { class: name } }) => {
-    const { map } = context.committed.osdmap
+    const { map } = context.services.osdmap
     const draft = crushDraft(context, pendings)
     const id = classIdOfName(draft, name)
     if (id === undefined) return replied(request, done())

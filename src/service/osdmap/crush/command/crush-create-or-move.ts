@@ -40,7 +40,7 @@ export const crushCreateOrMove = serviceCommand({
   perms: 'rw',
   // The OSD's location is nearly always unchanged. Any monitor can then reply, without copying the map or forwarding to the leader.
   query: (context, { session }, { args: { id, weight, args } }) => {
-    const { map } = context.committed.osdmap
+    const { map } = context.services.osdmap
     const location = parseLocation(args)
     return session.sender.kind === 'osd' && osdExists(map, id) && isDirectlyIn(map.crush, id, location)
       ? done(`create-or-move updated ${describeItem(`osd.${id}`, weight, location)}`)

@@ -9,6 +9,6 @@ export const crushDump = serviceCommand({
   help: 'dump crush map',
   module: 'osd',
   perms: 'r',
-  query: ({ committed, release }, _request, command) =>
-    longReply(longStructured(command, crushMapJson(committed.osdmap.map.crush, release), '\n')),
+  query: ({ services, release }, _request, command) =>
+    longReply(longStructured(command, crushMapJson(services.osdmap.map.crush, release), '\n')),
 })

@@ -12,8 +12,8 @@ export const crushGetDeviceClass = serviceCommand({
   help: 'get classes of specified osd(s) <id> [<id>...]',
   module: 'osd',
   perms: 'r',
-  query: ({ committed }, _request, command) => {
-    const { crush } = committed.osdmap.map
+  query: ({ services }, _request, command) => {
+    const { crush } = services.osdmap.map
     const { ids } = command.args
     const invalidId = ids.find((id) => parseOsdId(id) === undefined)
     if (invalidId !== undefined) return failed(ERRNO.EINVAL, `unable to parse osd id:'${invalidId}'`)

@@ -9,9 +9,9 @@ export const crushGetTunable = serviceCommand({
   help: 'get crush tunable <tunable>',
   module: 'osd',
   perms: 'r',
-  query: ({ committed }, _request, command) => {
+  query: ({ services }, _request, command) => {
     if (command.args.tunable !== 'straw_calc_version') return failed(ERRNO.EINVAL, printErrno(ERRNO.EINVAL))
-    const { strawCalcVersion } = committed.osdmap.map.crush.tunables
+    const { strawCalcVersion } = services.osdmap.map.crush.tunables
     return formatted(
       command,
       () => ({ straw_calc_version: strawCalcVersion }),

@@ -13,8 +13,8 @@ export const crushLs = serviceCommand({
   module: 'osd',
   perms: 'r',
   absent: 'no node specified',
-  query: ({ committed }, _request, command) => {
-    const { crush } = committed.osdmap.map
+  query: ({ services }, _request, command) => {
+    const { crush } = services.osdmap.map
     const { node } = command.args
     const id = itemIdOfName(crush, node)
     if (id === undefined) return failed(ERRNO.ENOENT, `node '${node}' does not exist`)

@@ -12,8 +12,8 @@ export const crushRuleDump = serviceCommand({
   help: 'dump crush rule <name> (default all)',
   module: 'osd',
   perms: 'r',
-  query: ({ committed, release }, _request, command) => {
-    const { crush } = committed.osdmap.map
+  query: ({ services, release }, _request, command) => {
+    const { crush } = services.osdmap.map
     const { name = '' } = command.args
     if (name === '') return alwaysJson(command, crushRulesJson(crush, release), '\n')
     const id = ruleIdOfName(crush, name)

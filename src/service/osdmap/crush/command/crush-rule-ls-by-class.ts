@@ -12,8 +12,8 @@ export const crushRuleLsByClass = serviceCommand({
   help: 'list all crush rules that reference the same <class>',
   module: 'osd',
   perms: 'r',
-  query: ({ committed }, _request, command) => {
-    const { crush } = committed.osdmap.map
+  query: ({ services }, _request, command) => {
+    const { crush } = services.osdmap.map
     const { class: name } = command.args
     if (name === '') return failed(ERRNO.EINVAL, 'no class specified')
     return [...crush.classNames.values()].includes(name)

@@ -9,8 +9,8 @@ export const crushRuleLs = serviceCommand({
   help: 'list crush rules',
   module: 'osd',
   perms: 'r',
-  query: ({ committed }, _request, command) => {
-    const { ruleNames, rules } = committed.osdmap.map.crush
+  query: ({ services }, _request, command) => {
+    const { ruleNames, rules } = services.osdmap.map.crush
     return namesOutput(
       command,
       rules.flatMap((rule, id) => (rule === undefined ? [] : [ruleNames.get(id) ?? ''])),

@@ -15,7 +15,7 @@ export const crushRuleRm = serviceCommand({
   module: 'osd',
   perms: 'rw',
   update: (context, pendings, request, { args: { name } }) => {
-    const { map } = context.committed.osdmap
+    const { map } = context.services.osdmap
     const missingReply = done(`rule ${name} does not exist`)
     if (ruleIdOfName(map.crush, name) === undefined) return replied(request, missingReply)
     const draft = crushDraft(context, pendings)

@@ -25,7 +25,7 @@ export const crushSetDeviceClass = serviceCommand({
   absent: '(22) Invalid argument',
   query: (context, { session }, { args: { class: name, ids } }) => {
     if (session.sender.kind !== 'osd' || ids.length !== 1) return undefined
-    const { crush } = context.committed.osdmap.map
+    const { crush } = context.services.osdmap.map
     const { osds, isAll } = parseOsdList(context, ids)
     const [osd] = osds
     if (osd === undefined || isAll || !crush.itemNames.has(osd) || osd >= crush.maxDevices) return undefined

@@ -14,7 +14,7 @@ export const crushSet = serviceCommand({
   perms: 'rw',
   update: createPlaceHandler((edit) => {
     const { context, request, draft, id, weight, name, location } = edit
-    return context.committed.osdmap.map.crush.itemNames.has(id)
+    return context.services.osdmap.map.crush.itemNames.has(id)
       ? finishPlacementEdit(edit, 'set', updateItem(draft, id, weight, name, location))
       : replied(request, failed(ERRNO.ENOENT, `unable to set ${describePlacementEdit(edit)}: does not exist`))
   }),

@@ -9,6 +9,6 @@ export const crushShowTunables = serviceCommand({
   help: 'show current crush tunables',
   module: 'osd',
   perms: 'r',
-  query: ({ committed, release }, _request, command) =>
-    alwaysJson(command, crushTunablesJson(committed.osdmap.map.crush, release), '\n'),
+  query: ({ services, release }, _request, command) =>
+    alwaysJson(command, crushTunablesJson(services.osdmap.map.crush, release), '\n'),
 })

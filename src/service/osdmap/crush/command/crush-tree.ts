@@ -25,8 +25,8 @@ export const crushTree = serviceCommand({
   module: 'osd',
   perms: 'r',
   undeclared: ['shadow'],
-  query: ({ committed }, _request, command) => {
-    const { crush, poolNames } = committed.osdmap.map
+  query: ({ services }, _request, command) => {
+    const { crush, poolNames } = services.osdmap.map
     const { shadow = false, show_shadow: showShadow = shadow } = command.args
     const items = treeOf(crush, { showShadow })
     const treeIds = new Set(items.map((item) => item.id))

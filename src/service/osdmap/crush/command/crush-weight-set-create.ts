@@ -16,7 +16,7 @@ export const crushWeightSetCreate = serviceCommand({
   module: 'osd',
   perms: 'rw',
   update: (context, pendings, request, { args: { pool: name, mode } }) => {
-    const { map } = context.committed.osdmap
+    const { map } = context.services.osdmap
     const draft = crushDraft(context, pendings)
     const refusal = checkWeightSetSupport(draft)
     if (refusal !== undefined) return replied(request, refusal)

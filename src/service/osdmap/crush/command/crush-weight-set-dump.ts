@@ -9,6 +9,5 @@ export const crushWeightSetDump = serviceCommand({
   help: 'dump crush weight sets',
   module: 'osd',
   perms: 'r',
-  query: ({ committed }, _request, command) =>
-    alwaysJson(command, chooseArgsJson(committed.osdmap.map.crush)),
+  query: ({ services }, _request, command) => alwaysJson(command, chooseArgsJson(services.osdmap.map.crush)),
 })

@@ -10,8 +10,8 @@ export const crushWeightSetLs = serviceCommand({
   help: 'list crush weight sets',
   module: 'osd',
   perms: 'r',
-  query: ({ committed }, _request, command) => {
-    const { crush, poolNames } = committed.osdmap.map
+  query: ({ services }, _request, command) => {
+    const { crush, poolNames } = services.osdmap.map
     return namesOutput(
       command,
       sortedEntries(crush.chooseArgs, byBigint).map(([set]) => weightSetName(set, poolNames)),

@@ -11,9 +11,9 @@ export const erasureCodeProfileGet = serviceCommand({
   help: 'get erasure code profile <name>',
   module: 'osd',
   perms: 'r',
-  query: ({ committed }, _request, command) => {
+  query: ({ services }, _request, command) => {
     const { name } = command.args
-    const profile = committed.osdmap.map.erasureCodeProfiles.get(name)
+    const profile = services.osdmap.map.erasureCodeProfiles.get(name)
     if (profile === undefined) return failed(ERRNO.ENOENT, `unknown erasure code profile '${name}'`)
     const entries = sortedEntries(profile, byBytes)
     return formatWithSuffix(

@@ -9,8 +9,8 @@ export const erasureCodeProfileLs = serviceCommand({
   help: 'list all erasure code profiles',
   module: 'osd',
   perms: 'r',
-  query: ({ committed }, _request, command) => {
-    const names = [...committed.osdmap.map.erasureCodeProfiles.keys()].sort(byBytes)
+  query: ({ services }, _request, command) => {
+    const names = [...services.osdmap.map.erasureCodeProfiles.keys()].sort(byBytes)
     return formatWithSuffix(
       command,
       () => names,

@@ -27,7 +27,7 @@ export const erasureCodeProfileRm = serviceCommand({
   module: 'osd',
   perms: 'rw',
   update: (context, pendings, request, { args: { name } }) => {
-    const { map } = context.committed.osdmap
+    const { map } = context.services.osdmap
     const users = poolsUsingProfile(map.pools, name)
     const poolNames = users.map((id) => map.poolNames.get(id) ?? '')
     if (poolNames.length > 0)

@@ -42,7 +42,7 @@ export const erasureCodeProfileSet = serviceCommand({
         : withValidatedCounts(context, normalized),
     )
     if (E.isLeft(profile)) return profile
-    const { map } = context.committed.osdmap
+    const { map } = context.services.osdmap
     const existing = map.erasureCodeProfiles.get(name)
     if (existing !== undefined) {
       const existingProfile = normalizeProfile(context, existing, force)
@@ -96,7 +96,7 @@ const buildRequestedProfile = (
   context: Context,
   pairs: readonly string[],
 ): E.Either<CommandReply, Profile> => {
-  const { crush } = context.committed.osdmap.map
+  const { crush } = context.services.osdmap.map
   const defaultProfile = parseProfile(context.options.string(DEFAULT_PROFILE_OPTION))
   if (E.isLeft(defaultProfile)) return invalidProfile(defaultProfile.left)
   const base = defaultProfile.right

@@ -21,7 +21,7 @@ export const osdCreate = serviceCommand({
   perms: 'rw',
   flags: COMMAND_FLAG.deprecated,
   update: (context, pendings, request, command) => {
-    const { map } = context.committed.osdmap
+    const { map } = context.services.osdmap
     const { uuid: text, id: requestedId } = command.args
     const refuse = (text: string): UpdateResult => replied(request, failed(ERRNO.EINVAL, text))
     if (requestedId !== undefined && requestedId < 0) return refuse(`invalid osd id value '${requestedId}'`)

@@ -18,7 +18,7 @@ export const osdDestroyActual = serviceCommand({
     const refusal = checkOsdRemoval(context, args)
     if (refusal !== undefined) return replied(request, refusal)
     const reply = done(`destroyed osd.${id}`)
-    return osdIsDestroyed(context.committed.osdmap.map, id)
+    return osdIsDestroyed(context.services.osdmap.map, id)
       ? replied(request, reply)
       : prepared(request, destroyOsd(context, pendings, id), reply)
   },

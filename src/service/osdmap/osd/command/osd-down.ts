@@ -16,7 +16,7 @@ export const osdDown = serviceCommand({
   module: 'osd',
   perms: 'rw',
   update: forEachOsd<Args>((pending, osd, { context, args }) => {
-    const isUp = osdIsUp(context.committed.osdmap.map, osd)
+    const isUp = osdIsUp(context.services.osdmap.map, osd)
     const change = {
       ...(isUp ? { flips: OSD_STATE.UP } : {}),
       ...(args.definitely_dead === true ? { xinfo: { deadEpoch: pending.inc.epoch } } : {}),

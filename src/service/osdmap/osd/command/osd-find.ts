@@ -19,7 +19,7 @@ export const osdFind = serviceCommand({
   module: 'osd',
   perms: 'r',
   query: (context, _request, command) => {
-    const { map } = context.committed.osdmap
+    const { map } = context.services.osdmap
     const { id } = command.args
     if (!osdExists(map, id)) return failed(ERRNO.ENOENT, `osd.${id} does not exist`)
     const { clientAddrs, uuid } = osdOf(map, id)

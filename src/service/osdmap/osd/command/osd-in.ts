@@ -14,7 +14,7 @@ export const osdIn = serviceCommand({
   perms: 'rw',
   update: forEachOsd(
     (_, osd, { context }) => {
-      const { map } = context.committed.osdmap
+      const { map } = context.services.osdmap
       if (osdIsIn(map, osd)) return { text: `osd.${osd} is already in. `, isAlwaysReported: false }
       const { oldWeight } = osdOf(map, osd).xinfo
       return {

@@ -17,7 +17,7 @@ export const osdInfo = serviceCommand({
   perms: 'r',
   query: (context, _request, command) => {
     const { id } = command.args
-    const { map } = context.committed.osdmap
+    const { map } = context.services.osdmap
     if (id === undefined)
       return longLines(
         command,

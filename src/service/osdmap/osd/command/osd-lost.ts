@@ -16,7 +16,7 @@ export const osdLost = serviceCommand({
   module: 'osd',
   perms: 'rw',
   update: (context, pendings, request, { args: { id, yes_i_really_mean_it: isConfirmed } }) => {
-    const { map } = context.committed.osdmap
+    const { map } = context.services.osdmap
     if (isConfirmed !== true) return replied(request, failed(ERRNO.EPERM, CONFIRMATION_TEXT))
     if (!osdExists(map, id)) return replied(request, missingOsdReply(id))
     if (osdIsUp(map, id)) return replied(request, failed(ERRNO.EBUSY, `osd.${id} is not down`))

@@ -22,7 +22,7 @@ export const osdLsTree = serviceCommand({
     return withMapOfEpoch(context, epoch, ({ crush }) => {
       const bucket = itemIdOfName(crush, name)
       if (bucket === undefined) return failed(ERRNO.ENOENT, `"${name}" does not exist`)
-      const osds = devicesUnder(crush, bucket).filter((osd) => osdExists(context.committed.osdmap.map, osd))
+      const osds = devicesUnder(crush, bucket).filter((osd) => osdExists(context.services.osdmap.map, osd))
       return linesOutput(
         command,
         () => osds,

@@ -17,7 +17,7 @@ export const osdLs = serviceCommand({
   perms: 'r',
   query: (context, _request, command) =>
     withMapOfEpoch(context, command.args.epoch, () => {
-      const ids = osdIds(context.committed.osdmap.map)
+      const ids = osdIds(context.services.osdmap.map)
       return longLines(
         command,
         lazyWork(() => ids),

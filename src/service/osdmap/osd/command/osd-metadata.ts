@@ -17,7 +17,7 @@ export const osdMetadata = serviceCommand({
   module: 'osd',
   perms: 'r',
   query: (context, _request, command) => {
-    const { map } = context.committed.osdmap
+    const { map } = context.services.osdmap
     const { id } = command.args
     if (id === undefined || id < 0) return longReply(longStructured(command, osdMetadataList(context)))
     if (!osdExists(map, id)) return failed(ERRNO.ENOENT, `osd.${id} does not exist`)

@@ -49,7 +49,7 @@ interface NewOsdRequest {
 
 const createOsd = (newOsd: NewOsdRequest, requestedId: number | undefined): CommandUpdate => {
   const { context, pendings, request, command, uuid, params } = newOsd
-  const { map } = context.committed.osdmap
+  const { map } = context.services.osdmap
   const isReplacement = requestedId !== undefined && osdIsDestroyed(map, requestedId)
   const existing = checkNewOsd(context, uuid, requestedId, isReplacement)
   if (E.isLeft(existing)) return existing
@@ -84,7 +84,7 @@ const withReplacement = (
   id: number,
   uuid: string,
 ): OsdmapPending => {
-  const { state } = osdOf(context.committed.osdmap.map, id)
+  const { state } = osdOf(context.services.osdmap.map, id)
   const flips =
     OSD_STATE.DESTROYED |
     ((state & OSD_STATE.NEW) === 0 ? OSD_STATE.NEW : 0) |

@@ -12,7 +12,7 @@ export const osdOut = serviceCommand({
   module: 'osd',
   perms: 'rw',
   update: forEachOsd(({ leaderState }, osd, { context, request }) => {
-    const { map } = context.committed.osdmap
+    const { map } = context.services.osdmap
     if (osdIsOut(map, osd)) return { text: `osd.${osd} is already out. `, isAlwaysReported: false }
     const { weight } = osdOf(map, osd)
     const senderName = printSender(request.session)

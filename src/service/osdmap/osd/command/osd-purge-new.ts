@@ -17,7 +17,7 @@ export const osdPurgeNew = serviceCommand({
     const { id } = args
     const refusal = checkOsdRemoval(context, args)
     if (refusal !== undefined) return replied(request, refusal)
-    return (osdOf(context.committed.osdmap.map, id).state & OSD_STATE.NEW) === 0
+    return (osdOf(context.services.osdmap.map, id).state & OSD_STATE.NEW) === 0
       ? replied(request, failed(ERRNO.EPERM, `osd.${id} is not new`))
       : purgeOsd(context, pendings, request, id)
   },

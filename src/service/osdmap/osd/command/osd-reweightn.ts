@@ -17,7 +17,7 @@ export const osdReweightn = serviceCommand({
   module: 'osd',
   perms: 'rw',
   update: (context, pendings, request, { args: { weights: text } }) => {
-    const weights = parseWeights(context.committed.osdmap.map, text)
+    const weights = parseWeights(context.services.osdmap.map, text)
     if (typeof weights === 'string')
       return replied(request, failed(ERRNO[weights], `unable to parse 'weights' value '${text}'`))
     const osdmap = withInc(pendings.osdmap, { newWeight: weights })

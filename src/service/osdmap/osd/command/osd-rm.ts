@@ -15,7 +15,7 @@ export const osdRm = serviceCommand({
   perms: 'rw',
   flags: COMMAND_FLAG.deprecated,
   update: forEachOsd((pending, osd, { context, followsChange }) =>
-    osdIsUp(context.committed.osdmap.map, osd)
+    osdIsUp(context.services.osdmap.map, osd)
       ? {
           text: `${followsChange ? ', ' : ''}osd.${osd} is still up; must be down before removal. `,
           isAlwaysReported: true,

@@ -11,7 +11,7 @@ export const osdStop = serviceCommand({
   module: 'osd',
   perms: 'rw',
   update: forEachOsd((_, osd, { context }) => {
-    const { map } = context.committed.osdmap
+    const { map } = context.services.osdmap
     if ((osdOf(map, osd).state & OSD_STATE.STOP) !== 0)
       return { text: `osd.${osd} is already stopped. `, isAlwaysReported: false }
     const isDown = osdIsDown(map, osd)

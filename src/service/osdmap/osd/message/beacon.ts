@@ -10,7 +10,7 @@ import { ignoreRequest } from '#service/proposal/effects.ts'
 
 export const osdBeacon: MessageHandler<MOSDBeacon> = {
   update: (context, pendings, request, m) => {
-    const { map } = context.committed.osdmap
+    const { map } = context.services.osdmap
     const osd = osdOfRequest(request)
     // The OSD may not know that it is marked down, so it is sent the newer maps.
     if (!osdIsUp(map, osd)) return replyWithMaps(request, Number(m.version) + 1)

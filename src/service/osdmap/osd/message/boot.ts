@@ -138,7 +138,7 @@ const refuseDivergedOsd = (request: Request, { version }: MOSDBoot, fork: number
 }
 
 const query = (context: Context, request: Request, m: MOSDBoot): QueryResult => {
-  const { map } = context.committed.osdmap
+  const { map } = context.services.osdmap
   const osd = osdOfRequest(request)
   const { addrs } = request.session
   if (!isOwnFsid(context, m.superblock.clusterFsid)) return ignoreRequest(request)
@@ -175,7 +175,7 @@ const needsFurtherMap = (map: OsdMap, osd: number, { version }: MOSDBoot): boole
 }
 
 const update = (context: Context, pendings: ServicePendings, request: Request, m: MOSDBoot): UpdateResult => {
-  const { map } = context.committed.osdmap
+  const { map } = context.services.osdmap
   const pending = pendings.osdmap
   const osd = osdOfRequest(request)
   const fork = forkOf(context, osd)
@@ -209,7 +209,7 @@ const withBoot = (
   request: Request,
   m: MOSDBoot,
 ): OsdmapPending => {
-  const { map } = context.committed.osdmap
+  const { map } = context.services.osdmap
   const osdRecord = map.osds[osd] ?? NO_OSD
   const exists = osdExists(map, osd)
   const { superblock } = m
@@ -276,7 +276,7 @@ const bootXinfo = (context: Context, xinfo: OsdXinfo, m: MOSDBoot): OsdXinfo => 
 }
 
 const shouldMarkIn = (context: Context, osd: number): boolean => {
-  const { map } = context.committed.osdmap
+  const { map } = context.services.osdmap
   const { options } = context
   const state = osdExists(map, osd) ? osdOf(map, osd).state : OSD_STATE.NEW
   const isAutoIn =

@@ -30,7 +30,7 @@ const isGoingDown = (map: OsdMap, osd: number): boolean => {
 }
 
 const query = (context: Context, request: Request, m: MOSDFailure): QueryResult => {
-  const { map } = context.committed.osdmap
+  const { map } = context.services.osdmap
   if (!isOwnFsid(context, m.fsid)) return ignoreRequest(request)
   const replyWithNewerMaps = (): QueryResult => replyWithMaps(request, m.epoch + 1, [])
   const reporter = osdOfRequest(request)
@@ -66,7 +66,7 @@ const update = (
         osdmap: withLeaderState(pendings.osdmap, withoutFailureReport(leaderState, target, reporter)),
       },
     }
-  const { map } = context.committed.osdmap
+  const { map } = context.services.osdmap
   const mayMarkDown = canMarkDown(context.options, map, 0, target)
   if (hasFlag(m, OSD_FAILURE.IMMEDIATE) && (mayMarkDown || isGoingDown(map, target)))
     return markDownImmediately(context, pendings, request, target, reporter)
@@ -104,7 +104,7 @@ const markDownImmediately = (
   target: number,
   reporter: number,
 ): UpdateResult => {
-  const { map } = context.committed.osdmap
+  const { map } = context.services.osdmap
   const { inc } = pendings.osdmap
   const isUp = osdIsUp(map, target)
   const osdmap = withInc(pendings.osdmap, {

@@ -22,7 +22,7 @@ const FULL_STATE_MASK = OSD_STATE.NEARFULL | OSD_STATE.BACKFILLFULL | OSD_STATE.
 
 export const osdFull: MessageHandler<MOSDFull> = {
   query: (context, request, m) => {
-    const { map } = context.committed.osdmap
+    const { map } = context.services.osdmap
     const osd = osdOfRequest(request)
     if (!osdExists(map, osd)) return ignoreRequest(request)
     // The sender is an earlier process, or a new one that lacks maps. The new one reports again when it has them.
@@ -34,7 +34,7 @@ export const osdFull: MessageHandler<MOSDFull> = {
   },
   update: (context, pendings, request, m) => {
     const osd = osdOfRequest(request)
-    const { state } = osdOf(context.committed.osdmap.map, osd)
+    const { state } = osdOf(context.services.osdmap.map, osd)
     const osdmap = withInc(pendings.osdmap, {
       newState: new Map([[osd, (state ^ m.state) & FULL_STATE_MASK]]),
     })

@@ -25,14 +25,14 @@ export const osdMarkMeDown: MessageHandler<MOSDMarkMeDown> = {
   query: (context, request, m) => {
     const ackResult = { _tag: 'Replied', effects: ackEffects(request, m) } as const
     if (!isOwnFsid(context, m.fsid) || m.targetOsd !== osdOfRequest(request)) return ackResult
-    const { map } = context.committed.osdmap
+    const { map } = context.services.osdmap
     const osdRecord = map.osds[m.targetOsd] ?? NO_OSD
     if (!osdIsUp(map, m.targetOsd) || !sameAddrvec(unpackAddrs(osdRecord.clientAddrs), m.targetAddrs))
       return replyWithMaps(request, m.epoch + 1, m.requestAck ? ackResult.effects : [])
     return canMarkDown(context.options, map, 0, m.targetOsd) ? NEEDS_UPDATE : ackResult
   },
   update: (context, pendings, request, m) => {
-    const { map } = context.committed.osdmap
+    const { map } = context.services.osdmap
     const { xinfo } = osdOf(map, m.targetOsd)
     const osdmap = withInc(pendings.osdmap, {
       newState: new Map([[m.targetOsd, OSD_STATE.UP]]),
@@ -52,12 +52,12 @@ export const osdMarkMeDown: MessageHandler<MOSDMarkMeDown> = {
 export const osdMarkMeDead: MessageHandler<MOSDMarkMeDead> = {
   query: (context, request, m) => {
     if (!isOwnFsid(context, m.fsid) || m.targetOsd !== osdOfRequest(request)) return ignoreRequest(request)
-    const { map } = context.committed.osdmap
+    const { map } = context.services.osdmap
     const isDown = osdExists(map, m.targetOsd) && osdIsDown(map, m.targetOsd)
     return isDown ? NEEDS_UPDATE : replyWithMaps(request, m.epoch + 1)
   },
   update: (context, pendings, request, m) => {
-    const { xinfo } = osdOf(context.committed.osdmap.map, m.targetOsd)
+    const { xinfo } = osdOf(context.services.osdmap.map, m.targetOsd)
     const osdmap = withInc(pendings.osdmap, {
       newXinfo: new Map([[m.targetOsd, { ...xinfo, deadEpoch: m.epoch }]]),
     })

@@ -26,7 +26,7 @@ export const osdForceCreatePg = serviceCommand({
   module: 'osd',
   perms: 'rw',
   update: (context, pendings, request, { args: { pgid, yes_i_really_mean_it: isConfirmed } }) => {
-    const { map, creatingPgs } = context.committed.osdmap
+    const { map, creatingPgs } = context.services.osdmap
     const pg = readPg(context, pgid, (name) => `pg ${name} should not exist`)
     if (E.isLeft(pg)) return pg
     if (isConfirmed !== true) return replied(request, failed(ERRNO.EPERM, CONFIRMATION_TEXT))

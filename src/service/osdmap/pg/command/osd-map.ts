@@ -22,8 +22,8 @@ export const osdMap = serviceCommand({
   help: 'find pg for <object> in <pool> with [namespace]',
   module: 'osd',
   perms: 'r',
-  query: ({ committed }, _request, command) => {
-    const { map } = committed.osdmap
+  query: ({ services }, _request, command) => {
+    const { map } = services.osdmap
     const { pool: poolName, object, nspace = '' } = command.args
     const id = poolIdOfName(map, poolName)
     if (id === undefined) return failed(ERRNO.ENOENT, `pool ${poolName} does not exist`)

@@ -17,7 +17,7 @@ export const osdPgTemp = serviceCommand({
   module: 'osd',
   perms: 'rw',
   update: (context, pendings, request, { args: { pgid, id: osds } }) => {
-    const { map } = context.committed.osdmap
+    const { map } = context.services.osdmap
     const pg = readPg(context, pgid)
     if (E.isLeft(pg)) return pg
     const { key, pool, name } = pg.right

@@ -17,7 +17,7 @@ export const osdPrimaryTemp = serviceCommand({
   module: 'osd',
   perms: 'rw',
   update: (context, pendings, request, { args: { pgid, id: osd } }) => {
-    const { map } = context.committed.osdmap
+    const { map } = context.services.osdmap
     const pg = readPg(context, pgid)
     if (E.isLeft(pg)) return pg
     const { key, name } = pg.right

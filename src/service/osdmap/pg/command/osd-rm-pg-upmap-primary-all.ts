@@ -23,7 +23,7 @@ export const osdRmPgUpmapPrimaryAll = serviceCommand({
   perms: 'rw',
   undeclared: ['pool'],
   update: (context, pendings, request, { args }) => {
-    const { map } = context.committed.osdmap
+    const { map } = context.services.osdmap
     const refusal = checkUpmapSupport(map, 'UpmapPrimaries')
     if (refusal !== undefined) return replied(request, refusal)
     const pool = args.pool === undefined ? undefined : lookUpPool(map, args.pool)

@@ -13,8 +13,8 @@ export const pgMap = serviceCommand({
   help: 'show mapping of pg to osds',
   module: 'pg',
   perms: 'r',
-  query: ({ committed, release }, _request, command) => {
-    const { map } = committed.osdmap
+  query: ({ services, release }, _request, command) => {
+    const { map } = services.osdmap
     const { pgid: text } = command.args
     const rawPg = parsePgKey(text)
     if (rawPg === undefined) return failed(ERRNO.EINVAL, `invalid pgid '${text}'`)

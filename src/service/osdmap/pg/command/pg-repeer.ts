@@ -19,7 +19,7 @@ export const pgRepeer = serviceCommand({
   module: 'osd',
   perms: 'rw',
   update: (context, pendings, request, { args: { pgid } }) => {
-    const { map } = context.committed.osdmap
+    const { map } = context.services.osdmap
     const pg = readPg(context, pgid, () => `pg '${pgid}' does not exist`)
     if (E.isLeft(pg)) return pg
     const replyTryAgain = (text: string): UpdateResult => replied(request, failed(ERRNO.EAGAIN, text))

@@ -9,7 +9,7 @@ import { ignoreRequest, rejectAsInvalid } from '#service/proposal/effects.ts'
 
 export const osdPgCreated: MessageHandler<MOSDPGCreated> = {
   update: (context, pendings, request, m) => {
-    const { map } = context.committed.osdmap
+    const { map } = context.services.osdmap
     const osd = osdOfRequest(request)
     if (!isUpAtSender(map, osd, request)) return ignoreRequest(request)
     if (!map.pools.has(m.pg.pool))

@@ -36,7 +36,7 @@ const possibleEntries = (map: OsdMap, { pgTemp }: MOSDPGTemp): readonly PgTempEn
 
 export const osdPgTemp: MessageHandler<MOSDPGTemp> = {
   query: (context, request, m) => {
-    const { map } = context.committed.osdmap
+    const { map } = context.services.osdmap
     const osd = osdOfRequest(request)
     if (!isUpAtSender(map, osd, request)) return ignoreRequest(request)
     if (m.forced) return NEEDS_UPDATE
@@ -45,7 +45,7 @@ export const osdPgTemp: MessageHandler<MOSDPGTemp> = {
     return currentEntries.length === 0 ? ignoreRequest(request) : replyWithMaps(request, m.mapEpoch)
   },
   update: (context, pendings, request, m) => {
-    const { map } = context.committed.osdmap
+    const { map } = context.services.osdmap
     const osd = osdOfRequest(request)
     const { inc } = pendings.osdmap
     let { newPgTemp, newPrimaryTemp } = inc

@@ -11,8 +11,8 @@ export const osdLspools = serviceCommand({
   module: 'osd',
   perms: 'r',
   flags: COMMAND_FLAG.deprecated,
-  query: ({ committed }, _request, command) => {
-    const { pools, poolNames } = committed.osdmap.map
+  query: ({ services }, _request, command) => {
+    const { pools, poolNames } = services.osdmap.map
     const idsAndNames = sortedEntries(pools, byBigint).map(([id]) => [id, poolNames.get(id) ?? ''] as const)
     return linesOutput(
       command,

@@ -18,9 +18,9 @@ export const poolApplicationGet = serviceCommand({
   help: 'get value of key <key> of application <app> on pool <poolname>',
   module: 'osd',
   perms: 'r',
-  query: ({ committed }, _request, command) => {
+  query: ({ services }, _request, command) => {
     const { pool: name = '', app = '', key = '' } = command.args
-    const { map } = committed.osdmap
+    const { map } = services.osdmap
     if (name === '') return alwaysJson(command, poolsJson(map))
     const namedPool = lookUpPool(map, name)
     if (E.isLeft(namedPool)) return namedPool.left

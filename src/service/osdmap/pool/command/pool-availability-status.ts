@@ -23,7 +23,7 @@ export const poolAvailabilityStatus = serviceCommand({
   help: 'obtain availability stats from all pools',
   module: 'osd',
   perms: 'r',
-  query: ({ committed, options }, _request, command) => {
+  query: ({ services, options }, _request, command) => {
     if (!options.bool(TRACKING_OPTION))
       return failed(
         ERRNO.EOPNOTSUPP,
@@ -31,7 +31,7 @@ export const poolAvailabilityStatus = serviceCommand({
           ' enable_availability_tracking',
       )
     const pools = sortedEntries(
-      committed.mgrstat.poolAvailability ?? new Map<bigint, PoolAvailability>(),
+      services.mgrstat.poolAvailability ?? new Map<bigint, PoolAvailability>(),
       byBigint,
     )
     return formatted(

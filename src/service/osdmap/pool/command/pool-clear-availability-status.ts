@@ -18,7 +18,7 @@ export const poolClearAvailabilityStatus = serviceCommand({
   help: "clear a pool's existing availability stats",
   module: 'osd',
   perms: 'r',
-  update: ({ committed, now, options }, { mgrstat }, request, { args }) => {
+  update: ({ services, now, options }, { mgrstat }, request, { args }) => {
     if (!options.bool(TRACKING_OPTION))
       return replied(
         request,
@@ -28,7 +28,7 @@ export const poolClearAvailabilityStatus = serviceCommand({
             ' Enable it by setting the config option enable_availability_tracking to ``true`` then try again.',
         ),
       )
-    const pool = lookUpPool(committed.osdmap.map, args.pool)
+    const pool = lookUpPool(services.osdmap.map, args.pool)
     if (E.isLeft(pool)) return pool
     const { id, name } = pool.right
     const availabilityByPool = mgrstat.poolAvailability

@@ -33,7 +33,7 @@ export const poolCreate = serviceCommand({
     const reservedNameResult = checkReservedName(context.release, name, isConfirmed)
     if (reservedNameResult !== undefined) return replied(request, reservedNameResult)
     const typeName = requestedPoolType(context, args)
-    const existing = lookUpPool(context.committed.osdmap.map, name)
+    const existing = lookUpPool(context.services.osdmap.map, name)
     if (E.isRight(existing))
       return replied(
         request,

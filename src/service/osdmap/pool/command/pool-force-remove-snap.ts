@@ -27,7 +27,7 @@ export const poolForceRemoveSnap = serviceCommand({
   module: 'osd',
   perms: 'rw',
   update: (context, pendings, request, { args }) => {
-    const namedPool = lookUpPool(context.committed.osdmap.map, args.pool)
+    const namedPool = lookUpPool(context.services.osdmap.map, args.pool)
     if (E.isLeft(namedPool)) return namedPool
     const { id, pool } = namedPool.right
     if (!hasPoolSnaps(pool) && !hasUnmanagedSnaps(pool))

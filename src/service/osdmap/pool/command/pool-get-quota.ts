@@ -13,11 +13,11 @@ export const poolGetQuota = serviceCommand({
   help: 'obtain object or byte limits for pool',
   module: 'osd',
   perms: 'r',
-  query: ({ committed }, _request, command) => {
-    const namedPool = lookUpPool(committed.osdmap.map, command.args.pool)
+  query: ({ services }, _request, command) => {
+    const namedPool = lookUpPool(services.osdmap.map, command.args.pool)
     if (E.isLeft(namedPool)) return namedPool.left
     const { id, name, pool } = namedPool.right
-    const stats = committed.mgrstat.digest.poolSums.get(Number(id))
+    const stats = services.mgrstat.digest.poolSums.get(Number(id))
     if (stats === undefined) return failed(ERRNO.ENOENT, `no stats for pool '${name}'`)
     const { numObjects, numBytes } = stats.stats
     return formatWithSuffix(

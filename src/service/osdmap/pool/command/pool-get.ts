@@ -215,7 +215,7 @@ export const poolGet = serviceCommand({
   perms: 'r',
   query: (context, _request, command) => {
     const { pool: poolName, var: name } = command.args
-    const { map } = context.committed.osdmap
+    const { map } = context.services.osdmap
     const namedPool = lookUpPool(map, poolName)
     if (E.isLeft(namedPool)) return namedPool.left
     const { id, pool } = namedPool.right

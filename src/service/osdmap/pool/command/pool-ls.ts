@@ -12,8 +12,8 @@ export const poolLs = serviceCommand({
   help: 'list pools',
   module: 'osd',
   perms: 'r',
-  query: ({ committed, release }, _request, command) => {
-    const { map } = committed.osdmap
+  query: ({ services, release }, _request, command) => {
+    const { map } = services.osdmap
     const isDetailed = command.args.detail === 'detail'
     const pools = sortedEntries(map.pools, byBigint).map(
       ([id, pool]) => [id, map.poolNames.get(id) ?? '<unknown>', pool] as const,

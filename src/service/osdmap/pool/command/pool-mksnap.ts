@@ -16,7 +16,7 @@ export const poolMksnap = serviceCommand({
   module: 'osd',
   perms: 'rw',
   update: (context, pendings, request, { args: { pool: name, snap } }) => {
-    const namedPool = lookUpPool(context.committed.osdmap.map, name)
+    const namedPool = lookUpPool(context.services.osdmap.map, name)
     if (E.isLeft(namedPool)) return namedPool
     const { id, pool } = namedPool.right
     if (hasUnmanagedSnaps(pool))

@@ -18,7 +18,7 @@ export const poolRename = serviceCommand({
     const { srcpool, destpool, yes_i_really_mean_it: isConfirmed } = args
     const reservedNameResult = checkReservedName(context.release, destpool, isConfirmed)
     if (reservedNameResult !== undefined) return replied(request, reservedNameResult)
-    const { map } = context.committed.osdmap
+    const { map } = context.services.osdmap
     const source = poolIdOfName(map, srcpool)
     const target = poolIdOfName(map, destpool)
     // A repeated request finds the pool already renamed.

@@ -18,7 +18,7 @@ export const poolRm = serviceCommand({
   perms: 'rw',
   update: (context, pendings, request, { args }) => {
     const { pool: name, pool2 } = args
-    const id = poolIdOfName(context.committed.osdmap.map, name)
+    const id = poolIdOfName(context.services.osdmap.map, name)
     if (id === undefined) return replied(request, done(`pool '${name}' does not exist`))
     const isConfirmed = args.yes_i_really_really_mean_it ?? false
     if (pool2 !== name || !(isConfirmed || args.yes_i_really_really_mean_it_not_faking === true))

@@ -16,7 +16,7 @@ export const poolSetQuota = serviceCommand({
   module: 'osd',
   perms: 'rw',
   update: (context, pendings, request, { args: { pool: name, field, val } }) => {
-    const namedPool = lookUpPool(context.committed.osdmap.map, name)
+    const namedPool = lookUpPool(context.services.osdmap.map, name)
     if (E.isLeft(namedPool)) return namedPool
     if (field !== 'max_objects' && field !== 'max_bytes')
       return replied(

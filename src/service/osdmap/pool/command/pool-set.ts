@@ -26,7 +26,7 @@ export const poolSet = serviceCommand({
   perms: 'rw',
   update: (context, pendings, request, { args }) => {
     const { pool: poolName, var: name, val: text, yes_i_really_mean_it: sure = false } = args
-    const namedPool = lookUpPool(context.committed.osdmap.map, poolName)
+    const namedPool = lookUpPool(context.services.osdmap.map, poolName)
     if (E.isLeft(namedPool)) return namedPool
     const { id: poolId } = namedPool.right
     const { epoch } = pendings.osdmap.inc
@@ -53,7 +53,7 @@ export const poolSet = serviceCommand({
     const reply = successReply(poolId, name, text)
     const warning =
       name === 'crush_rule' && isStretchPool(pool)
-        ? splitSiteWarning(context.committed.osdmap.map.crush, updatedPool.right)
+        ? splitSiteWarning(context.services.osdmap.map.crush, updatedPool.right)
         : undefined
     return prepared(
       request,
@@ -65,13 +65,13 @@ export const poolSet = serviceCommand({
 
 /** Reorders the pg_temp entries of a pool that gets `allow_ec_optimizations`, so that they still mean the same acting sets. */
 const withReorderedTemps = (
-  { committed }: Context,
+  { services }: Context,
   pending: OsdmapPending,
   id: bigint,
   pool: Pool,
 ): OsdmapPending => {
   const newPgTemp = new Map(pending.inc.newPgTemp)
-  for (const [pg, osds] of committed.osdmap.map.pgTemp)
+  for (const [pg, osds] of services.osdmap.map.pgTemp)
     if (poolOfPgKey(pg) === id) newPgTemp.set(pg, pgTempOfActing(pool, osds))
   return withInc(pending, { newPgTemp })
 }

@@ -28,7 +28,7 @@ export const poolStretchSet = serviceCommand({
   update: (context, pendings, request, { args }) => {
     const refuse = (errno: (typeof ERRNO)[keyof typeof ERRNO], text: string) =>
       replied(request, failed(errno, text))
-    const { map } = context.committed.osdmap
+    const { map } = context.services.osdmap
     const namedPool = lookUpPool(map, args.pool)
     if (E.isLeft(namedPool)) return namedPool
     const modeRefusal = refusalInStretchMode(map)

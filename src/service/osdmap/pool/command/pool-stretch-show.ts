@@ -14,8 +14,8 @@ export const poolStretchShow = serviceCommand({
   help: 'show all the stretch related information for the pool',
   module: 'osd',
   perms: 'r',
-  query: ({ committed }, _request, command) => {
-    const { map } = committed.osdmap
+  query: ({ services }, _request, command) => {
+    const { map } = services.osdmap
     const namedPool = lookUpPool(map, command.args.pool)
     if (E.isLeft(namedPool)) return namedPool.left
     const { id, name, pool } = namedPool.right

@@ -19,12 +19,12 @@ const unsetStretch = (
   name: string,
   change: (pool: Pool, id: bigint) => PoolChange,
 ): CommandUpdate => {
-  const namedPool = lookUpPool(context.committed.osdmap.map, name)
+  const namedPool = lookUpPool(context.services.osdmap.map, name)
   if (E.isLeft(namedPool)) return namedPool
   const { pool } = namedPool.right
   if (!isStretchPool(pool))
     return replied(request, failed(ERRNO.ENOENT, `pool ${name} is not a stretch pool`))
-  const modeRefusal = refusalInStretchMode(context.committed.osdmap.map)
+  const modeRefusal = refusalInStretchMode(context.services.osdmap.map)
   if (modeRefusal !== undefined) return replied(request, modeRefusal)
   const changed = change(pool, namedPool.right.id)
   if (E.isLeft(changed)) return changed

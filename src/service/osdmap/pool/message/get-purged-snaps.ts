@@ -23,7 +23,7 @@ const purgedSnapsInRange = (context: Context, { start, last }: MMonGetPurgedSnap
     if (bytes > BYTES_MAX) return { last: epoch, purgedSnaps }
   }
   // `last` must not be below `start - 1`, or the OSD would drop the reply and wait for another.
-  return { last: Math.max(start - 1, Math.min(last, context.committed.osdmap.map.epoch)), purgedSnaps }
+  return { last: Math.max(start - 1, Math.min(last, context.services.osdmap.map.epoch)), purgedSnaps }
 }
 
 export const getPurgedSnaps: MessageHandler<MMonGetPurgedSnaps> = {

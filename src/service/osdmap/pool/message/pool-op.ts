@@ -47,7 +47,7 @@ const replyEffect = (
   context: Context,
   request: Request,
   errno: number,
-  epoch = context.committed.osdmap.map.epoch,
+  epoch = context.services.osdmap.map.epoch,
   response?: Buffer,
 ): ServiceEffect => ({
   _tag: 'Reply',
@@ -104,7 +104,7 @@ export const poolOpDenial = (context: Context, request: Request, m: MPoolOp): Se
     : replyEffect(context, request, ERRNO.EPERM)
 
 const query = (context: Context, request: Request, m: MPoolOp): QueryResult => {
-  const { map } = context.committed.osdmap
+  const { map } = context.services.osdmap
   const id = BigInt(m.pool)
   if (!isAllowed(context, request, m, map.poolNames.get(id)))
     return replyWithErrno(context, request, ERRNO.EPERM)
@@ -133,7 +133,7 @@ const immediateErrno = (context: Context, id: bigint, pool: Pool, m: MPoolOp): n
       if (hasPoolSnaps(pool)) return ERRNO.EINVAL
       return isRemovedSnap(context, id, m.snapId) ? 0 : undefined
     case POOL_OP.DELETE:
-      return poolIdOfName(context.committed.osdmap.map, m.name) === undefined ? undefined : 0
+      return poolIdOfName(context.services.osdmap.map, m.name) === undefined ? undefined : 0
     default:
       return ERRNO.EOPNOTSUPP
   }
@@ -173,7 +173,7 @@ const createPool = (
   request: Request,
   m: MPoolOp,
 ): UpdateResult => {
-  const rule = m.crushRule < 0 ? '' : context.committed.osdmap.map.crush.ruleNames.get(m.crushRule)
+  const rule = m.crushRule < 0 ? '' : context.services.osdmap.map.crush.ruleNames.get(m.crushRule)
   if (rule === undefined) return replyWithErrno(context, request, ERRNO.ENOENT)
   // The message cannot name an erasure code profile, so osd_pool_default_type does not apply.
   const newPool = planNewPool(context, { pool: m.name, pool_type: 'replicated', rule })

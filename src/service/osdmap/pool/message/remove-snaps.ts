@@ -23,7 +23,7 @@ const findUnremovedSnaps = (
   context: Context,
   { snaps }: MRemoveSnaps,
 ): ReadonlyMap<bigint, readonly bigint[]> => {
-  const { pools } = context.committed.osdmap.map
+  const { pools } = context.services.osdmap.map
   const snapsByPool = new Map<bigint, readonly bigint[]>()
   for (const [key, ids] of snaps) {
     const id = BigInt(key)

@@ -21,7 +21,7 @@ export const tierAddCache = serviceCommand({
   update: (context, pendings, request, { args: { pool, tierpool, size } }) =>
     withPools(context, request, [pool, tierpool], (base, tier) => {
       const { options } = context
-      const earlyReply = checkBecomeTier(context.committed.osdmap.map, pendings, base, tier)
+      const earlyReply = checkBecomeTier(context.services.osdmap.map, pendings, base, tier)
       if (earlyReply !== undefined) return replied(request, earlyReply)
       if (countObjects(context, tier.id) !== 0n)
         return replied(request, failed(ERRNO.ENOTEMPTY, `tier pool '${tier.name}' is not empty`))

@@ -20,7 +20,7 @@ export const tierAdd = serviceCommand({
   update: (context, pendings, request, { args: { pool, tierpool, force_nonempty: force } }) =>
     withPools(context, request, [pool, tierpool], (base, tier) => {
       const earlyReply =
-        checkBecomeTier(context.committed.osdmap.map, pendings, base, tier) ??
+        checkBecomeTier(context.services.osdmap.map, pendings, base, tier) ??
         checkTierPool(context, tier, force === true)
       if (earlyReply !== undefined) return replied(request, earlyReply)
       const { osdmap } = pendings

@@ -48,7 +48,7 @@ export const tierCacheMode = serviceCommand({
         cacheMode: mode,
         flags: next.flags | POOL_FLAG.INCOMPLETE_CLONES,
       })
-      const base = context.committed.osdmap.map.pools.get(next.tierOf)
+      const base = context.services.osdmap.map.pools.get(next.tierOf)
       const isOverlay = base?.readTier === tier.id || base?.writeTier === tier.id
       const warning =
         modeName === 'none' && isOverlay ? ' (WARNING: pool is still configured as read or write tier)' : ''
@@ -80,7 +80,7 @@ const checkTransition = (
       `unable to set cache-mode '${to}' on a '${from}' pool; only 'proxy','readproxy' allowed.`,
     )
   const allowed: readonly string[] | undefined = DIRTY_TRANSITIONS.get(from)
-  const stats = context.committed.mgrstat.digest.poolSums.get(Number(id))?.stats
+  const stats = context.services.mgrstat.digest.poolSums.get(Number(id))?.stats
   return allowed?.includes(to) === false && (stats?.numObjectsDirty ?? 0n) > 0n
     ? failed(ERRNO.EBUSY, `unable to set cache-mode '${to}' on pool '${name}': dirty objects found`)
     : undefined

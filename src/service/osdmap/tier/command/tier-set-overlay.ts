@@ -16,7 +16,7 @@ export const tierSetOverlay = serviceCommand({
   perms: 'rw',
   update: (context, pendings, request, { args: { pool, overlaypool } }) =>
     withPools(context, request, [pool, overlaypool], (base, overlay) => {
-      const nameOf = (id: bigint): string => context.committed.osdmap.map.poolNames.get(id) ?? '<unknown>'
+      const nameOf = (id: bigint): string => context.services.osdmap.map.poolNames.get(id) ?? '<unknown>'
       const text = `overlay for '${base.name}' is now (or already was) '${overlay.name}'`
       const earlyReply = overlayReply(base, overlay, text, nameOf)
       if (earlyReply !== undefined) return replied(request, earlyReply)

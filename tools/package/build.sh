@@ -30,7 +30,7 @@ root=$work/root
 tree=$root/usr/lib/monclave
 mkdir -p "$out" "$tree"/{bin,.cache/rocksdb} "$root"/{DEBIAN,usr/bin}
 tar -c --exclude='*.cjs.[0-9]*' --exclude=monclave.cjs.map --exclude='musl_*' package.json LICENSE NOTICE dist/{cli,report,watch,commit,licenses.txt} \
-  docs/{,reference/}*.md docs/deploy/*.{service,target} node_modules/koffi/LICENSE.txt \
+  docs/{,reference/}*.md docs/deploy/{*.service,*.target,alerts.yml,rehearse-restore} node_modules/koffi/LICENSE.txt \
   node_modules/koffi/vendor/*/LICENSE* "node_modules/@koromix/koffi-linux-$arch" | tar -x -C "$tree"
 cp "$node" "$tree"
 cp "${node%/bin/node}/LICENSE" "$tree/LICENSE.node"

@@ -10,6 +10,14 @@
 /** The first committed maximum; no id below it is ever assigned. Source: ceph src/mon/AuthMonitor.h. */
 export const MIN_GLOBAL_ID = 0x1000n
 
+const IDS_PER_MS = 16n
+
+/**
+ * Where the ids of a cluster continue that has lost its maximum. An OSD takes a request with a known id and number for a repetition, and
+ * acknowledges it without writing. So this grows with the time since 1970, and faster than logins and restores use up ids.
+ */
+export const firstGlobalIdOfRebuild = (nowMs: number): bigint => IDS_PER_MS * BigInt(Math.floor(nowMs))
+
 export interface GlobalIds {
   /** The id that this monitor assigned last; 0 before it has seen a committed maximum. */
   readonly lastAllocated: bigint

@@ -302,6 +302,12 @@ const PROCESS: readonly Reading[] = [
     read: diskReading(({ availableBytes }) => availableBytes),
   },
   {
+    name: 'backup_timestamp_seconds',
+    help: 'When the newest backup of this monitor was created; absent if it has none',
+    kind: 'gauge',
+    read: ({ state: { backup } }) => (backup.newestMs === undefined ? [] : [[backup.newestMs / 1000]]),
+  },
+  {
     name: 'store_writes_pending',
     help: 'Writes in progress',
     kind: 'gauge',

@@ -41,7 +41,7 @@ export const queryMdsDaemons = async (
 }
 
 /** Source: ceph src/include/cephfs/types.h MAX_MDS. */
-const RANKS_MAX = 256
+export const RANKS_MAX = 256
 
 /** Parses the values of --ranks into a map from file system name to rank count. */
 const parseRanks = (map: FsMap, rankArguments: readonly string[]): ReadonlyMap<string, number> =>
@@ -75,7 +75,7 @@ const withoutDaemon = (map: FsMap, gid: bigint): FsMap => ({
  * Gives the file system `count` ranks and marks the undamaged ones as failed, so that each replays its journal. If a rank were created
  * anew instead, its MDS would overwrite the existing journal with an empty one.
  */
-const withRanks = (map: FsMap, fs: Filesystem, count: number): FsMap => {
+export const withRanks = (map: FsMap, fs: Filesystem, count: number): FsMap => {
   const { mdsInfo, stopped, damaged } = fs.mdsMap
   const ranks = Array.from({ length: count }, (_, rank) => rank)
   const mdsMap = {
@@ -94,7 +94,7 @@ const withRanks = (map: FsMap, fs: Filesystem, count: number): FsMap => {
 }
 
 /** Returns the pools that have a `cephfs` application tag for `use`, but that no file system in the fsmap uses. */
-const orphanedPools = (map: FsMap, osdmap: OsdMap, use: 'metadata' | 'data') => {
+export const orphanedPools = (map: FsMap, osdmap: OsdMap, use: 'metadata' | 'data') => {
   const usedPools = new Set(
     [...map.filesystems.values()].flatMap(({ mdsMap }) => [mdsMap.metadataPool, ...mdsMap.dataPools]),
   )

@@ -1,5 +1,6 @@
 /** The checks and queries that both `restore` and `recover` run before they change anything. */
 import * as E from 'fp-ts/lib/Either.js'
+import type { KeyMap } from '#ceph/auth/entity-auth.ts'
 import { type EntityAddr, ipOf, portOf } from '#ceph/codec/type/entity-addr.ts'
 import { ENTITY_TYPE, entityNameKey } from '#ceph/codec/type/entity-name.ts'
 import { UTIME_ZERO } from '#ceph/codec/type/utime.ts'
@@ -8,15 +9,7 @@ import type { ConfFile } from '#ceph/config/conf-file.ts'
 import type { Options } from '#ceph/config/options.ts'
 import type { FsMap } from '#ceph/map/fs-map/fs-map.ts'
 import type { MonInfo, MonMap } from '#ceph/map/mon-map/mon-map.ts'
-import {
-  osdExists,
-  osdIds,
-  osdIsDestroyed,
-  osdIsIn,
-  osdIsUp,
-  type OsdMap,
-  osdOf,
-} from '#ceph/map/osd-map/osd-map.ts'
+import { osdIsIn, osdIsUp, type OsdMap, osdOf } from '#ceph/map/osd-map/osd-map.ts'
 import type { StoreView } from '#ceph/store/view.ts'
 import { buildMonMap } from '#daemon/conf/initial-monmap.ts'
 import { loadOptions } from '#daemon/conf/load-options.ts'
@@ -25,7 +18,7 @@ import { ABSENT_OSD_PREFIX, UNCONFIRMED_KEY } from '#service/osdmap/restored.ts'
 import { isListening } from './alive.ts'
 import { checkRewritable, type StoreContents, readStoreContents } from './contents.ts'
 import { daemonClient } from './daemon-link.ts'
-import { getOrThrow, type PrintLine } from './errors.ts'
+import { getOrThrow, messageOf, type PrintLine } from './errors.ts'
 import { queryMdsDaemons, reconcileFsMap } from './file-systems.ts'
 import {
   conflictingEpoch,
@@ -34,18 +27,23 @@ import {
   type OsdmapSource,
   osdmapSourceOf,
 } from './history.ts'
-import { readStoppedOsd } from './osd-directory.ts'
+import { readStoppedOsds } from './osd/read.ts'
+import { heldBackOsds, lostOsdsOf, osdsWithData, verifyOsds } from './osd/verified.ts'
 import { queryOsds, listeningOsds, printOsdQueryResult, type OsdQueryResult } from './running-osds.ts'
 import type { Scope } from './scope.ts'
 import { shortList, osdNames, type Row } from './text.ts'
+import { hasMonclaveLed } from './timeline.ts'
 
 /** The flags that `restore` and `recover` share. */
 export interface CommonOptions {
   readonly id: string
   readonly conf?: string
   readonly cluster?: string
-  /** Data directories of stopped OSDs. */
+  /** Data directories of stopped OSDs, or files with their exports. */
   readonly osd?: readonly string[]
+  readonly lostOsd?: readonly string[]
+  /** The program that will run on the store. */
+  readonly for?: 'ceph-mon' | 'monclave'
   readonly ranks?: readonly string[]
   readonly acceptLoss: boolean
   readonly yes: boolean
@@ -133,24 +131,45 @@ export interface Findings {
   readonly fsMap: FsMap | undefined
 }
 
+export const NO_MARKERS: Pick<Findings, 'awaited' | 'absent' | 'held'> = {
+  awaited: [],
+  absent: new Map(),
+  held: [],
+}
+
 /** Queries the OSDs and MDSs for changes that are newer than `origin`. `rows` describe the findings to the operator. */
 export const examineCluster = async (
-  { request, options, scope, say }: CommandContext,
+  { request, options, say }: CommandContext,
   origin: OriginStore,
   laterStores: readonly StoreView[] = [],
-): Promise<Findings & { readonly osdsEpoch: number; readonly rows: readonly Row[] }> => {
+): Promise<
+  Findings & { readonly osdsEpoch: number; readonly isForCephMon: boolean; readonly rows: readonly Row[] }
+> => {
   checkRewritable(origin.store, origin.contents)
   const { osdmap, monmap, fsMap } = origin.contents
   const ask = daemonClient(origin.contents, options)
+  const isForCephMon = request.for === undefined ? !hasMonclaveLed(origin.store) : request.for === 'ceph-mon'
+  if (!isForCephMon && request.lostOsd !== undefined)
+    throw new Error(
+      `--lost-osd is for ceph-mon. Monclave's monitor waits for OSDs until you run ceph config-key rm ${UNCONFIRMED_KEY}`,
+    )
   const [survey, mdss] = await Promise.all([
-    queryOsds(osdmap, ask),
+    queryOsds(osdmap, ask, isForCephMon),
     fsMap === undefined ? [] : queryMdsDaemons(fsMap, monmap.fsid, ask),
   ])
-  const osds = [...survey.replies]
-  for (const directory of request.osd ?? [])
-    osds.push(await readStoppedOsd(scope, directory, monmap.fsid, say))
+  const stopped = await readStoppedOsds(request.osd ?? [], say)
+  const foreign = stopped.find(({ fsid }) => fsid !== monmap.fsid)
+  if (foreign !== undefined)
+    throw new Error(
+      `the OSD in ${foreign.name} belongs to cluster ${foreign.fsid}, but the monitor to ${monmap.fsid}`,
+    )
+  const osds = [...survey.replies, ...stopped]
   const history = joinHistories(origin, osds, request.acceptLoss, say)
   const osdWithNewerMap = osds.find(({ last }) => last > history.newest.epoch)
+  if (osdWithNewerMap !== undefined && isForCephMon)
+    throw new Error(
+      `${osdWithNewerMap.name} has osdmap ${osdWithNewerMap.last}, but does not send the osdmaps after ${history.newest.epoch}. Stop it, and add --osd with its data directory`,
+    )
   if (osdWithNewerMap !== undefined && !request.acceptLoss)
     throw new Error(
       `${osdWithNewerMap.name} has osdmap ${osdWithNewerMap.last}, but does not send the osdmaps after ${history.newest.epoch}. ${STOPPED_OSD_HINT}. To continue without these osdmaps, add --accept-loss`,
@@ -158,14 +177,16 @@ export const examineCluster = async (
   const fsMaps = laterStores.flatMap((store) => readStoreContents(store).fsMap ?? [])
   const repaired = fsMap && reconcileFsMap(fsMap, history.newest, mdss, request.ranks ?? [], fsMaps)
   const listening = haveHalfReplied(survey) ? await listeningOsds(history.newest) : undefined
-  const findings = { history, ...classifyOsds(origin.store, history, osds, listening), fsMap: repaired?.map }
+  const markers = isForCephMon ? NO_MARKERS : classifyOsds(origin.store, history, osds, listening)
+  const findings = { history, ...markers, fsMap: repaired?.map }
   const rows: readonly Row[] = [
     ['OSDs', printOsdQueryResult(survey)],
     ['osdmap', osdmapText(osdmap, history)],
-    ...osdRows(origin.contents, findings),
+    ...(isForCephMon ? rowsForCephMon(history, osds, request.lostOsd ?? []) : markerRows(findings)),
+    ...keylessOsdRows(origin.contents.keys.secrets, history.newest),
     ...(repaired?.notes ?? []).map((note): Row => ['CephFS', note]),
   ]
-  return { ...findings, osdsEpoch: Math.max(0, ...osds.map(({ last }) => last)), rows }
+  return { ...findings, osdsEpoch: Math.max(0, ...osds.map(({ last }) => last)), isForCephMon, rows }
 }
 
 export const joinHistories = (
@@ -197,9 +218,6 @@ export const joinHistories = (
   }
   return buildOsdmapHistory([originMaps, ...osds], osdmaps === undefined ? storedRange : undefined, say)
 }
-
-const osdsWithData = (map: OsdMap): readonly number[] =>
-  osdIds(map).filter((osd) => osdExists(map, osd) && !osdIsDestroyed(map, osd))
 
 const haveHalfReplied = ({ asked, replies }: OsdQueryResult): boolean =>
   replies.length > 0 && 2 * replies.length >= asked
@@ -234,12 +252,6 @@ export const classifyOsds = (
   return { awaited, absent, held }
 }
 
-export const heldBackOsds = ({ isWhole, first, newest }: History): readonly number[] =>
-  osdsWithData(newest).filter((osd) => {
-    const { upFrom, downAt } = osdOf(newest, osd).info
-    return !isWhole && !osdIsUp(newest, osd) && upFrom > 0 && downAt < first
-  })
-
 const osdmapText = (storedMap: OsdMap, { newest, first, sources }: History): string => {
   const historyText = `with the history since epoch ${first}`
   if (newest.epoch === storedMap.epoch) return `epoch ${storedMap.epoch}, ${historyText}`
@@ -253,33 +265,53 @@ const osdmapText = (storedMap: OsdMap, { newest, first, sources }: History): str
 const STOPPED_OSD_HINT =
   'Preferably, stop an OSD that was up until the monitors were lost, and add --osd with its data directory'
 
-const osdRows = ({ keys }: StoreContents, { history, awaited, absent, held }: Findings): readonly Row[] => {
-  const rowOf = (subject: string, osds: readonly number[], text: string): readonly Row[] =>
-    osds.length === 0 ? [] : [[subject, `${osdNames(osds)}: ${text}`]]
-  const keyless = osdsWithData(history.newest).filter(
-    (osd) => !keys.secrets.has(entityNameKey({ type: ENTITY_TYPE.osd, id: String(osd) })),
+const osdRowOf = (subject: string, osds: readonly number[], text: string): readonly Row[] =>
+  osds.length === 0 ? [] : [[subject, `${osdNames(osds)}: ${text}`]]
+
+export const keylessOsdRows = (keys: KeyMap, osdmap: OsdMap): readonly Row[] =>
+  osdRowOf(
+    'no key',
+    osdsWithData(osdmap).filter(
+      (osd) => !keys.has(entityNameKey({ type: ENTITY_TYPE.osd, id: String(osd) })),
+    ),
+    "add the key of each OSD with ceph auth add osd.ID mon 'allow profile osd' mgr 'allow profile osd' osd 'allow *' -i DIRECTORY/keyring",
   )
+
+const markerRows = ({ history, awaited, absent, held }: Findings): readonly Row[] => {
   const awaitedText = `no osdmap is committed until these OSDs have reported that they have no newer osdmap, or until you run ceph config-key rm ${UNCONFIRMED_KEY}`
   return [
-    ...rowOf(
+    ...osdRowOf(
       'awaited',
       awaited,
       history.sources.length > 1 ? awaitedText : `${awaitedText}. ${STOPPED_OSD_HINT}`,
     ),
-    ...rowOf(
+    ...osdRowOf(
       'absent',
       [...absent.keys()],
       'not waited for. An OSD that returns with a newer osdmap stays down, and data that exists only on that OSD is lost to the cluster',
     ),
-    ...rowOf(
+    ...osdRowOf(
       'held back',
       held,
       `these OSDs need osdmaps before ${history.first}, and would serve old data. ${STOPPED_OSD_HINT}`,
     ),
-    ...rowOf(
-      'no key',
-      keyless,
-      "add the key of each OSD with ceph auth add osd.ID mon 'allow profile osd' mgr 'allow profile osd' osd 'allow *' -i DIRECTORY/keyring",
+  ]
+}
+
+const rowsForCephMon = (
+  history: History,
+  osds: OsdQueryResult['replies'],
+  lost: readonly string[],
+): readonly Row[] => {
+  const rows = E.tryCatch(() => verifyOsds(history, osds, lostOsdsOf(lost, history.newest)), messageOf)
+  return [
+    [
+      'for',
+      "ceph-mon, which protects no OSD that has a newer osdmap. If Monclave's monitor will run, add --for monclave",
+    ],
+    ...getOrThrow(
+      rows,
+      (why) => `${why}. Only Monclave's monitor could wait for OSDs: if it will run, add --for monclave`,
     ),
   ]
 }

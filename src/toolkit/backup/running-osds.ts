@@ -18,7 +18,7 @@ import { osdNames } from './text.ts'
 
 /**
  * How many OSDs are queried. OSDs share new maps with each other within seconds, so a sample is likely to include the newest map. The
- * other OSDs later report their epochs to the monitor.
+ * other OSDs later report their epochs to the monitor. Ceph's monitor does not wait for that, so for it all are queried.
  */
 const QUERIED_OSDS_MAX = 32
 /**
@@ -49,9 +49,13 @@ const toOsdmapSource = (osd: number, replies: readonly MOSDMap[]): OsdQueryResul
   }
 }
 
-export const queryOsds = async (osdmap: OsdMap, ask: QueryDaemon): Promise<OsdQueryResult> => {
+export const queryOsds = async (
+  osdmap: OsdMap,
+  ask: QueryDaemon,
+  asksAll = false,
+): Promise<OsdQueryResult> => {
   const up = osdIds(osdmap).filter((osd) => osdIsUp(osdmap, osd))
-  const sampledOsds = up.filter((_, i) => i % Math.ceil(up.length / QUERIED_OSDS_MAX) === 0)
+  const sampledOsds = up.filter((_, i) => asksAll || i % Math.ceil(up.length / QUERIED_OSDS_MAX) === 0)
   const addrsOf = (osd: number) => unpackAddrs(osdOf(osdmap, osd).clientAddrs)
   const fetchMapsSince = (osd: number, epoch: number): Promise<MOSDMap | undefined> =>
     ask({ type: ENTITY_TYPE.osd, addrs: addrsOf(osd) }, emptyReadMessage(epoch), (m) =>

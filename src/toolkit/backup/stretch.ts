@@ -22,6 +22,14 @@ export const stretchRows = (monmap: MonMap, osdmap: OsdMap, names: readonly stri
   return [...texts.map((text): Row => ['stretch', text]), ...degradedRows(osdmap)]
 }
 
+/** Ceph's monitor can abort if it leads a stretch cluster that has no tiebreaker. */
+export const refuseStretchForCephMon = (monmap: MonMap, names: readonly string[]): void => {
+  if (monmap.stretchModeEnabled && (names.length < 2 || !names.includes(monmap.tiebreakerMon)))
+    throw new Error(
+      `in stretch mode, ceph-mon needs the tiebreaker mon.${monmap.tiebreakerMon} and another monitor. Add --for monclave, and run Monclave's monitor until you have added the tiebreaker`,
+    )
+}
+
 const siteTexts = (monmap: MonMap, osdmap: OsdMap, names: readonly string[]): readonly string[] => {
   const bucketType = dividingBucketTypeOf(osdmap)
   const sites = dataSites(osdmap)

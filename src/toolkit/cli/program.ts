@@ -5,6 +5,7 @@ import { writeSync } from 'node:fs'
 import { shellQuote } from '#base/shell-quote.ts'
 import { printable } from '#base/text.ts'
 import { MONCLAVE_VERSION } from '#io/version.ts'
+import { exportOsdsCommand, rebuildCommand } from '../backup/rebuild/command.ts'
 import { recoverCommand } from '../backup/recover/command.ts'
 import { restoreCommand } from '../backup/restore/command.ts'
 import { vaultCommand } from '../backup/vault/command.ts'
@@ -131,6 +132,8 @@ const addLifecycle = (program: Command, finish: (code: number) => void): void =>
     vaultCommand,
     recoverCommand,
     restoreCommand,
+    rebuildCommand,
+    exportOsdsCommand,
     storeCommand,
   ])
     program.addCommand(command(finish, write, writeError))

@@ -1,31 +1,25 @@
 /** Runs the scripts of docs/reference/findings.md with every available release: each script reproduces its finding in the releases that it names. */
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { delimiter, join } from 'node:path'
+import { join } from 'node:path'
 import { FINDINGS } from '#tools/docs/findings-page.ts'
-import { cephReleases } from '#tools/harness/real/ceph-release.ts'
+import { cephReleases, pathWith } from '#tools/harness/real/ceph-release.ts'
 import { firstPort } from '../support/ports.ts'
 
 const PORT = firstPort(import.meta.filename)
-const PROGRAMS = ['ceph', 'ceph-mon', 'ceph-osd', 'ceph-kvstore-tool', 'monmaptool']
 const NOT_SHOWN = 3
-
-const quoted = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`
 
 for (const { version, programs } of cephReleases())
   describe(`findings in ${version} @nightly`, () => {
     let directory: string
+    let PATH: string
 
     // The scripts call Ceph's programs by name, so those of this release come first in PATH.
     before(() => {
       directory = mkdtempSync(join(tmpdir(), 'findings-'))
-      for (const name of PROGRAMS) {
-        const command = programs(name, []).flat().map(quoted).join(' ')
-        const script = `#!/bin/sh\nPATH=${quoted(process.env['PATH'] ?? '')}\nexec ${command} "$@"\n`
-        writeFileSync(join(directory, name), script, { mode: 0o755 })
-      }
+      PATH = pathWith(programs, directory)
     })
     after(() => {
       rmSync(directory, { recursive: true })
@@ -34,7 +28,6 @@ for (const { version, programs } of cephReleases())
     for (const { title, script, releases } of FINDINGS) {
       const isSeen = releases.includes(Number.parseInt(version, 10))
       it(isSeen ? title : `not in this release: ${title}`, () => {
-        const PATH = `${directory}${delimiter}${process.env['PATH'] ?? ''}`
         const run = () =>
           spawnSync(script, { env: { ...process.env, PATH, PORT: String(PORT) }, encoding: 'utf8' })
         // A script depends on the timing of Ceph's elections, and may not get as far as its verdict. A verdict is never tried again.

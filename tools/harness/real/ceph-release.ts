@@ -1,8 +1,9 @@
 /** The releases of Ceph whose programs tests start: the system's, and newer ones in directories created by tools/ci/ceph-root. */
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import { existsSync, readdirSync } from 'node:fs'
-import { resolve } from 'node:path'
+import { existsSync, readdirSync, writeFileSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import { shellQuote } from '#base/shell-quote.ts'
 
 /** Gives the command that starts a program of one release; its process becomes that program. */
 export type CephPrograms = (
@@ -45,6 +46,21 @@ export const runProgram = (
   })
   assert.equal(done.status, 0, `${program} ${args.join(' ')}: ${done.stderr}`)
   return done.stdout
+}
+
+const WRAPPED =
+  'ceph ceph-mon ceph-osd ceph-kvstore-tool ceph-monstore-tool ceph-objectstore-tool monmaptool'.split(' ')
+
+/** Puts scripts that start the programs of a release into `directory`. Returns a PATH in which they come first. */
+export const pathWith = (programs: CephPrograms, directory: string): string => {
+  const path = process.env['PATH'] ?? ''
+  for (const name of WRAPPED) {
+    const command = programs(name, []).flat().map(shellQuote).join(' ')
+    writeFileSync(join(directory, name), `#!/bin/sh\nPATH=${shellQuote(path)}\nexec ${command} "$@"\n`, {
+      mode: 0o755,
+    })
+  }
+  return `${directory}:${path}`
 }
 
 /** Undefined when the programs cannot be started. */

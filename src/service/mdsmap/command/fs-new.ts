@@ -161,7 +161,7 @@ const overlayRefusal = (
       )
     : undefined
 
-const FSCID_MAX = 2 ** 30
+export const FSCID_MAX = 2 ** 30
 
 const idRefusal = ({ filesystems }: FsMap, { fscid }: NewFilesystem, force: boolean): Outcome | undefined => {
   if (fscid === undefined) return undefined
@@ -213,8 +213,8 @@ const withRanksAssigned = (outcome: Outcome, name: string, rank = 0): Outcome =>
   return withRanksAssigned(propose(next, reply.text, [...log, line]), name, rank + 1)
 }
 
-const withNewFilesystem = (
-  { now }: Context,
+export const withNewFilesystem = (
+  { now }: Pick<Context, 'now'>,
   map: FsMap,
   { name, metadata, data, fscid = Number(map.nextFilesystemId), recover }: NewFilesystem,
 ): FsMap => {

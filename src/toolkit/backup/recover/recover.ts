@@ -40,7 +40,7 @@ import {
 } from '../preflight.ts'
 import { renewStore } from '../renew.ts'
 import { inScope } from '../scope.ts'
-import { stretchRows } from '../stretch.ts'
+import { refuseStretchForCephMon, stretchRows } from '../stretch.ts'
 import { DRY_RUN_TEXT, printRows } from '../text.ts'
 import { type Consent, factRows, type PeerStatus, recoveryRefusal, survivorsOf } from './verdict.ts'
 
@@ -117,6 +117,7 @@ const recoverStore = async (kv: Kv, context: CommandContext, request: RecoverOpt
   const refusal = recoveryRefusal(facts, request)
   if (refusal !== undefined) throw new Error(refusal)
   const survivorNames = survivorsOf(facts)
+  if (findings.isForCephMon) refuseStretchForCephMon(monmap, survivorNames)
   const stretch = stretchRows(monmap, findings.history.newest, survivorNames)
   if (stretch.length > 0) say(printRows(stretch))
   const checkpointPath = preservedPath(join(options.string('mon_data'), STORE))

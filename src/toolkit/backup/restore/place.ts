@@ -15,7 +15,7 @@ import type { MonInfo, MonMap } from '#ceph/map/mon-map/mon-map.ts'
 import { monAddrs } from '#daemon/conf/initial-monmap.ts'
 import type { Row } from '../text.ts'
 
-const parsePublicAddr = (text: string): E.Either<string, EntityAddrvec> => {
+export const parsePublicAddr = (text: string): E.Either<string, EntityAddrvec> => {
   const addrs = parseAddrvec(text, 'any') ?? []
   return addrs.length === 0 || addrs.some(isBlankIp)
     ? E.left(`--public-addr ${text} is not an address: write IP, IP:PORT or [v2:IP:PORT,v1:IP:PORT]`)

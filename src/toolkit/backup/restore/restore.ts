@@ -31,7 +31,7 @@ import {
 } from '../preflight.ts'
 import { renewStore, type RenewalOptions } from '../renew.ts'
 import { inScope } from '../scope.ts'
-import { stretchRows } from '../stretch.ts'
+import { refuseStretchForCephMon, stretchRows } from '../stretch.ts'
 import { DRY_RUN_TEXT, printRows, printTime } from '../text.ts'
 import { lineageOf } from '../timeline.ts'
 import { extractBackup, isEngineBackup } from './engine-backup.ts'
@@ -73,9 +73,10 @@ export const restore = (
     await checkTarget(context, target, monmap, existingStore)
     const otherStores = [...source.later, ...(existingStore === undefined ? [] : [existingStore.store])]
     const findings = await examineCluster(context, source, otherStores)
+    if (findings.isForCephMon) refuseStretchForCephMon(monmap, [request.id])
     const newerStoreWarning = existingStore && describeNewerStore(existingStore, source)
     const replacement = planReplacement(target)
-    const owner = guessOwner(target, source)
+    const owner = guessOwner(target, source.owner)
     const age = `${printTime(source.madeMs)}, ${Math.round((now() - source.madeMs) / MINUTE_MS)} minutes ago`
     say(
       printRows([
@@ -196,16 +197,16 @@ const monitorsText = (monitor: string, monmap: MonMap): string => {
 }
 
 /** Guesses which user runs the monitor. Prefers any user to root, who may own a directory merely by having created or downloaded it. */
-const guessOwner = (target: string, source: Source): Owner => {
+export const guessOwner = (target: string, sourceOwner: Owner | undefined): Owner => {
   const processOwner = { uid: process.getuid?.() ?? 0, gid: process.getgid?.() ?? 0 }
   let parent = dirname(target)
   while (!existsSync(parent)) parent = dirname(parent)
-  const owners = [processOwner, statSync(target, { throwIfNoEntry: false }), statSync(parent), source.owner]
+  const owners = [processOwner, statSync(target, { throwIfNoEntry: false }), statSync(parent), sourceOwner]
   return owners.find((owner) => owner !== undefined && owner.uid !== 0) ?? processOwner
 }
 
-const prepareDataDirectory = async (
-  source: Source,
+export const prepareDataDirectory = async (
+  source: Pick<Source, 'store' | 'copyTo'>,
   renewal: RenewalOptions,
   newDirectory: string,
   owner: Owner,

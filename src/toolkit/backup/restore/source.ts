@@ -24,6 +24,8 @@ import { inScope } from '../scope.ts'
 import { batchesOf } from '../vault/object.ts'
 import { type ReadVaultOptions, readVault } from '../vault/read.ts'
 
+const REBUILD_HINT = 'If no backup exists, monclave rebuild creates a monitor from the OSDs'
+
 export interface Source extends OriginStore {
   readonly madeMs: number
   readonly owner: Owner | undefined
@@ -48,7 +50,7 @@ export const defaultLocation = async ({ request: { id }, options }: CommandConte
   const newest = existing[times.indexOf(Math.max(...times))]
   if (newest === undefined)
     throw new Error(
-      `there are no backups in ${places.join(' or ')}: name a backup, a directory with backups, or a vault`,
+      `there are no backups in ${places.join(' or ')}: name a backup, a directory with backups, or a vault. ${REBUILD_HINT}`,
     )
   return newest
 }
@@ -78,6 +80,8 @@ export const findBackup = async (
   location: string,
 ): Promise<string> => {
   if (existsSync(join(location, STORE))) return location
+  if (!location.includes('://') && !existsSync(location))
+    throw new Error(`${location} does not exist. ${REBUILD_HINT}`)
   const names = location.includes('://') ? undefined : await fs.readdir(location)
   if (names === undefined || names.some((name) => name.endsWith('.age')))
     throw new Error(`${location} is a vault: specify its private key with --key FILE`)
@@ -102,7 +106,7 @@ export const findBackup = async (
   if (newest !== undefined) return join(location, newest.name)
   const cluster = fsid === UUID_ZERO ? '' : ` of cluster ${fsid}`
   throw new Error(
-    `${location} has no backup of mon.${id}${cluster}; it contains: ${names.sort().join(' ') || 'nothing'}`,
+    `${location} has no backup of mon.${id}${cluster}; it contains: ${names.sort().join(' ') || 'nothing'}. ${REBUILD_HINT}`,
   )
 }
 
@@ -179,6 +183,20 @@ const writeInBatches = (path: string, ops: readonly Op[]): Promise<void> =>
       getOrThrow(await kv.commit(transactionOf(batch), { sync: false })(), describeStoreError)
   })
 
+export const writeDataDirectory = async (
+  directory: string,
+  store: StoreView,
+  keyring: string,
+): Promise<void> => {
+  await fs.mkdir(directory, { mode: DIRECTORY_MODE })
+  await writeInBatches(
+    join(directory, STORE),
+    [...store.after(undefined)].map((entry) => put(...entry)),
+  )
+  for (const [name, text] of Object.entries({ keyring, kv_backend: 'rocksdb\n' }))
+    await fs.writeFile(join(directory, name), text, { mode: FILE_MODE })
+}
+
 /** Reads a vault and decrypts it in memory; only `copyTo` writes its contents to disk. */
 export const openVaultSource = async (
   { say }: CommandContext,
@@ -186,15 +204,6 @@ export const openVaultSource = async (
 ): Promise<Source> => {
   const { store, osdmaps, mark, later, timelineAmbiguity } = await readVault(readOptions, say)
   if (timelineAmbiguity !== undefined) throw new Error(timelineAmbiguity)
-  const copyTo = async (directory: string): Promise<void> => {
-    await fs.mkdir(directory, { mode: DIRECTORY_MODE })
-    await writeInBatches(
-      join(directory, STORE),
-      [...store.after(undefined)].map((entry) => put(...entry)),
-    )
-    for (const [name, text] of Object.entries({ keyring: mark.keyring, kv_backend: 'rocksdb\n' }))
-      await fs.writeFile(join(directory, name), text, { mode: FILE_MODE })
-  }
   return {
     name: readOptions.where,
     store,
@@ -203,6 +212,6 @@ export const openVaultSource = async (
     madeMs: mark.atMs,
     owner: undefined,
     later,
-    copyTo,
+    copyTo: (directory) => writeDataDirectory(directory, store, mark.keyring),
   }
 }

@@ -44,6 +44,7 @@ export const vaultCommand = (
     .requiredOption('-k, --keyring <file>', 'a keyring with the key of mon.')
     .option('-c, --conf <file>', 'the configuration with mon_host (default: as ceph)')
     .option('--name <name>', 'the name of this vault in the cluster’s health', hostname())
+    .option('--metrics-file <file>', 'where to write, for Prometheus, until when the vault is up to date')
     .action((location: string, request: Vault.RunVaultOptions) =>
       run(({ runVault }) => runVault(location, request, say)),
     )

@@ -53,6 +53,8 @@ interface FollowerOptions {
   readonly key: CryptoKey
   readonly keyring: string
   readonly writer: ChainWriter
+  /** Called with a time until which all changes are stored. */
+  readonly onCurrent?: ((atMs: number) => Promise<void>) | undefined
   readonly say: (text: string) => void
 }
 
@@ -137,7 +139,7 @@ export class Follower {
 
   private enqueue(copy: BufferedReplica, addrs: EntityAddrvec, monmap: MonMap): void {
     const { monmapId } = this
-    const polledAtMs = awakeMs()
+    const [polledAtMs, atMs] = [awakeMs(), now()]
     // Record the monmap now: writing the first base may take a long time, and the configured monitor may fail in the meantime.
     this.monmap ??= monmap
     const onWritten = (error?: unknown): void => {
@@ -152,9 +154,17 @@ export class Follower {
       else if (copy === this.copy && awakeMs() - polledAtMs < LAG_MS_MAX) {
         this.sayOnce('place', 'the vault is up to date')
         this.sendHeartbeatIfDue(copy, addrs, monmap.fsid)
+        this.options
+          .onCurrent?.(atMs)
+          .catch((why: unknown) =>
+            this.sayOnce(
+              'metrics',
+              `the metrics file cannot be written: ${messageOf(why).replace(/, .*/, '')}`,
+            ),
+          )
       } else this.lastMessages.delete('place')
     }
-    this.queue.add({ copy, fsid: monmap.fsid, atMs: now(), onWritten })
+    this.queue.add({ copy, fsid: monmap.fsid, atMs, onWritten })
   }
 
   private refuseAbandoned(monmapId: string): void {

@@ -1,6 +1,6 @@
 /** The actions of the subcommands of `monclave vault`. All functions reject with an Error whose message is meant for the user. */
 import { generateX25519Identity, identityToRecipient } from 'age-encryption'
-import { writeFile } from 'node:fs/promises'
+import { access, constants, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { CON_MODE } from '#ceph/auth/contract.ts'
 import { entryOf, keyMapOf } from '#ceph/auth/entity-auth.ts'
@@ -20,6 +20,7 @@ import { printTime } from '../text.ts'
 import { ChainWriter } from './chain.ts'
 import { Follower } from './follow.ts'
 import { withLockObject } from './lock-object.ts'
+import { metricsWriter } from './metrics-file.ts'
 import { type ReadVaultOptions, readVault } from './read.ts'
 import { isBucket, openStorage } from './storage.ts'
 
@@ -38,11 +39,12 @@ export interface RunVaultOptions {
   readonly keyring: string
   readonly name: string
   readonly conf?: string
+  readonly metricsFile?: string
 }
 
 export const runVault = async (
   where: string,
-  { recipient, keyring: file, name, ...config }: RunVaultOptions,
+  { recipient, keyring: file, name, metricsFile, ...config }: RunVaultOptions,
   say: PrintLine,
 ): Promise<never> => {
   const unlockedStorage = await openStorage(where, process.env)
@@ -73,6 +75,10 @@ export const runVault = async (
   const hosts = getOrThrow(await findMonitors({ options, conf })()).map(({ publicAddrs }) => publicAddrs)
   const auth = entryOf(getOrThrow(readKeyring(file)), MON_ENTITY)
   if (auth === undefined) throw new Error(`${file} has no key of mon.: 'ceph auth get mon. -o FILE' saves it`)
+  if (metricsFile !== undefined)
+    await access(dirname(metricsFile), constants.W_OK).catch(
+      rethrowWithPrefix(`--metrics-file ${metricsFile} cannot be written`),
+    )
   const notRemoved = await writer.prove().catch(rethrowWithPrefix('the vault cannot be written'))
   say(notRemoved === undefined ? 'the vault can be written' : `old chains cannot be removed: ${notRemoved}`)
   if (isBucket(where))
@@ -85,6 +91,7 @@ export const runVault = async (
     key: auth.key,
     keyring: printKeyring(keyMapOf([{ name: MON_ENTITY, auth }])),
     writer,
+    onCurrent: metricsFile === undefined ? undefined : metricsWriter(metricsFile, name),
     say,
   }).run()
 }

@@ -28,6 +28,7 @@ const RUN: Readonly<Record<string, Readonly<Record<string, number>>>> = {
     'docs/disasters.md': 3,
   },
   'test/ceph/cluster/backup-page.test.ts': { 'docs/backup.md': 4, 'docs/disasters.md': 6 },
+  'test/privileged/backup/protecting-page.test.ts': { 'docs/protecting.md': 6 },
   'test/privileged/cluster/whole-upgrade.test.ts': { 'docs/releases.md': 1, 'docs/keys.md': 3 },
   'test/privileged/deploy/deploying.test.ts': { 'docs/deploying.md': 3 },
   'tools/cephadm/steps.ts': { 'docs/cephadm.md': 14 },

@@ -15,7 +15,8 @@ import {
   type OsdmapSource,
   osdmapSourceOf,
 } from '#toolkit/backup/history.ts'
-import { type Findings, classifyOsds, heldBackOsds, joinHistories } from '#toolkit/backup/preflight.ts'
+import { heldBackOsds } from '#toolkit/backup/osd/verified.ts'
+import { type Findings, classifyOsds, joinHistories } from '#toolkit/backup/preflight.ts'
 import { renewalOps } from '#toolkit/backup/renew.ts'
 import { Replica } from '#toolkit/backup/vault/replica.ts'
 import { bootOf, peerOf } from '#tools/harness/service/osds.ts'

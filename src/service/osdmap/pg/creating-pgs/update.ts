@@ -35,7 +35,10 @@ interface CreatingPgsChange {
 }
 
 /** The PGs to be created once `inc` is committed. */
-export const updateCreatingPgs = (context: Context, change: CreatingPgsChange): Work<CreatingPgs> => {
+export const updateCreatingPgs = (
+  context: Pick<Context, 'options' | 'release'>,
+  change: CreatingPgsChange,
+): Work<CreatingPgs> => {
   const afterScan = scanPools(change)
   const withExistingPgs = {
     ...afterScan,

@@ -114,9 +114,10 @@ describe('monitors on a rebuilt store', () => {
     assert.equal(form(quorum, 0, 1, 2).ask(2, { prefix: 'auth get', entity: 'osd.0' }).code, 0)
   })
 
-  it('have global ids for logins before their first tick', () => {
+  it('have global ids for logins before their first tick, above all that the lost monitors can have assigned', () => {
     const { mons } = rebuilt(RELEASE.pacific)
-    for (const { state } of mons) assert.ok(assignGlobalId(state.globalIds, mons.length, state.rank))
+    for (const { state } of mons)
+      assert.ok((assignGlobalId(state.globalIds, mons.length, state.rank)?.id ?? 0n) > 10n ** 13n)
   })
 
   it('keep a capability that an operator widens afterwards', () => {

@@ -13,7 +13,7 @@ import type { MOSDPGTemp } from '#ceph/message/osd-pg-temp.ts'
 import { type MessageHandler, NEEDS_UPDATE } from '#service/message/message-handler.ts'
 import { replyWithMaps, isUpAtSender, osdOfRequest, proposeWithMaps } from '#service/osdmap/message/sender.ts'
 import { withUpThru } from '#service/osdmap/osd/up-thru.ts'
-import { nextPool, withInc } from '#service/osdmap/pending.ts'
+import { withInc } from '#service/osdmap/pending.ts'
 import { ignoreRequest } from '#service/proposal/effects.ts'
 
 type PgTempEntry = MOSDPGTemp['pgTemp'][number]
@@ -50,9 +50,10 @@ export const osdPgTemp: MessageHandler<MOSDPGTemp> = {
     const { inc } = pendings.osdmap
     let { newPgTemp, newPrimaryTemp } = inc
     for (const [pg, osds] of possibleEntries(map, m)) {
-      if (!map.pools.has(pg.pool)) continue
+      const pool = map.pools.get(pg.pool)
+      if (pool === undefined) continue
       const key = pgKey(pg)
-      newPgTemp = withEntry(newPgTemp, key, pgTempOfActing(nextPool(context, pendings.osdmap, pg.pool), osds))
+      newPgTemp = withEntry(newPgTemp, key, pgTempOfActing(pool, osds))
       if (map.primaryTemp.has(key)) newPrimaryTemp = withEntry(newPrimaryTemp, key, -1)
     }
     const pendingWithTemps = withInc(pendings.osdmap, { newPgTemp, newPrimaryTemp })

@@ -6,7 +6,7 @@ import { hasEcOptimizations, pgTempOfActing } from '#ceph/map/osd-map/shard-orde
 import { serviceCommand } from '#service/command/command.ts'
 import { done, prepared } from '#service/command/reply.ts'
 import type { CommandReply, Context } from '#service/contract.ts'
-import { nextPool, withInc, withPool } from '#service/osdmap/pending.ts'
+import { withInc, withPool } from '#service/osdmap/pending.ts'
 import type { OsdmapPending } from '#service/osdmap/state.ts'
 import { splitSiteWarning } from '#service/osdmap/stretch/peering-bucket.ts'
 import { lookUpPool } from '../pool-name.ts'
@@ -28,9 +28,8 @@ export const poolSet = serviceCommand({
     const { pool: poolName, var: name, val: text, yes_i_really_mean_it: sure = false } = args
     const namedPool = lookUpPool(context.services.osdmap.map, poolName)
     if (E.isLeft(namedPool)) return namedPool
-    const { id: poolId } = namedPool.right
+    const { id: poolId, pool } = namedPool.right
     const { epoch } = pendings.osdmap.inc
-    const pool = nextPool(context, pendings.osdmap, poolId)
     const input = {
       context,
       poolId,

@@ -7,7 +7,7 @@ import { type Pool, withOpsResent } from '#ceph/map/osd-map/pool.ts'
 import { serviceCommand } from '#service/command/command.ts'
 import { replied, done, failed, prepared } from '#service/command/reply.ts'
 import type { Context } from '#service/contract.ts'
-import { nextPool, withPool } from '#service/osdmap/pending.ts'
+import { withPool } from '#service/osdmap/pending.ts'
 import { hitSetParams } from '../pool-setter-tier.ts'
 import { checkBecomeTier, cacheModeNumber, countObjects, withPools } from '../tier.ts'
 
@@ -44,17 +44,15 @@ export const tierAddCache = serviceCommand({
         )
       const { osdmap } = pendings
       const { epoch } = osdmap.inc
-      const nextBase = nextPool(context, osdmap, base.id)
-      const nextTier = nextPool(context, osdmap, tier.id)
       const withBase = withPool(osdmap, base.id, {
-        ...withOpsResent(nextBase, epoch),
-        tiers: new Set([...nextBase.tiers, tier.id]),
+        ...withOpsResent(base.pool, epoch),
+        tiers: new Set([...base.pool.tiers, tier.id]),
         readTier: tier.id,
         writeTier: tier.id,
         snapEpoch: epoch,
       })
       const nextPending = withPool(withBase, tier.id, {
-        ...withOpsResent(nextTier, epoch),
+        ...withOpsResent(tier.pool, epoch),
         ...cacheDefaults(context),
         tierOf: base.id,
         cacheMode: mode,

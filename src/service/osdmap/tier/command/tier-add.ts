@@ -4,7 +4,7 @@ import { POOL_TYPE } from '#ceph/map/osd-map/constant.ts'
 import { serviceCommand } from '#service/command/command.ts'
 import { replied, done, failed, prepared } from '#service/command/reply.ts'
 import type { CommandReply, Context } from '#service/contract.ts'
-import { nextPool, withPool } from '#service/osdmap/pending.ts'
+import { withPool } from '#service/osdmap/pending.ts'
 import type { NamedPool } from '#service/osdmap/pool/pool-name.ts'
 import { checkBecomeTier, tierAddedText, countObjects, withPools } from '../tier.ts'
 
@@ -24,16 +24,14 @@ export const tierAdd = serviceCommand({
         checkTierPool(context, tier, force === true)
       if (earlyReply !== undefined) return replied(request, earlyReply)
       const { osdmap } = pendings
-      const nextBase = nextPool(context, osdmap, base.id)
-      const nextTier = nextPool(context, osdmap, tier.id)
       const nextPending = withPool(
         withPool(osdmap, base.id, {
-          ...nextBase,
-          tiers: new Set([...nextBase.tiers, tier.id]),
+          ...base.pool,
+          tiers: new Set([...base.pool.tiers, tier.id]),
           snapEpoch: osdmap.inc.epoch,
         }),
         tier.id,
-        { ...nextTier, tierOf: base.id },
+        { ...tier.pool, tierOf: base.id },
       )
       return prepared(request, { osdmap: nextPending }, done(tierAddedText(base, tier)))
     }),

@@ -4,7 +4,7 @@ import { CACHE_MODES, cacheModeName, POOL_FLAG } from '#ceph/map/osd-map/constan
 import { serviceCommand } from '#service/command/command.ts'
 import { replied, done, failed, prepared } from '#service/command/reply.ts'
 import type { CommandReply, Context } from '#service/contract.ts'
-import { nextPool, withPool } from '#service/osdmap/pending.ts'
+import { withPool } from '#service/osdmap/pending.ts'
 import type { NamedPool } from '#service/osdmap/pool/pool-name.ts'
 import { cacheModeNumber, withPools } from '../tier.ts'
 
@@ -39,16 +39,15 @@ export const tierCacheMode = serviceCommand({
       const refusal = checkMode(modeName, isConfirmed)
       if (refusal !== undefined) return replied(request, refusal)
       const text = `set cache-mode for pool '${tier.name}' to ${modeName}`
-      const next = nextPool(context, pendings.osdmap, tier.id)
-      if (tier.pool.cacheMode === mode && next.cacheMode === mode) return replied(request, done(text))
+      if (tier.pool.cacheMode === mode) return replied(request, done(text))
       const transitionError = checkTransition(context, tier, modeName)
       if (transitionError !== undefined) return replied(request, transitionError)
       const osdmap = withPool(pendings.osdmap, tier.id, {
-        ...next,
+        ...tier.pool,
         cacheMode: mode,
-        flags: next.flags | POOL_FLAG.INCOMPLETE_CLONES,
+        flags: tier.pool.flags | POOL_FLAG.INCOMPLETE_CLONES,
       })
-      const base = context.services.osdmap.map.pools.get(next.tierOf)
+      const base = context.services.osdmap.map.pools.get(tier.pool.tierOf)
       const isOverlay = base?.readTier === tier.id || base?.writeTier === tier.id
       const warning =
         modeName === 'none' && isOverlay ? ' (WARNING: pool is still configured as read or write tier)' : ''

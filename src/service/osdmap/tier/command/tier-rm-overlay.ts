@@ -19,7 +19,7 @@ export const tierRmOverlay = serviceCommand({
       const refusal = checkRemoveTier(pendings, base, undefined)
       if (refusal !== undefined) return replied(request, refusal)
       const { epoch } = pendings.osdmap.inc
-      const pool = nextPool(context, pendings.osdmap, base.id)
+      const { pool } = base
       const tiers = new Set([pool.readTier, pool.writeTier].filter((id) => id >= 0n))
       const withTiers = [...tiers].reduce(
         (pending, id) => withPool(pending, id, withOpsResent(nextPool(context, pending, id), epoch)),

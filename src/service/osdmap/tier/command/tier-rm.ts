@@ -6,7 +6,7 @@ import { NO_HIT_SET } from '#ceph/map/osd-map/hit-set-params.ts'
 import type { Pool } from '#ceph/map/osd-map/pool.ts'
 import { serviceCommand } from '#service/command/command.ts'
 import { replied, done, failed, prepared } from '#service/command/reply.ts'
-import { nextPool, withPool } from '#service/osdmap/pending.ts'
+import { withPool } from '#service/osdmap/pending.ts'
 import { checkRemoveTier, withPools } from '../tier.ts'
 
 export const tierRm = serviceCommand({
@@ -30,13 +30,11 @@ export const tierRm = serviceCommand({
           ),
         )
       const { osdmap } = pendings
-      const nextBase = nextPool(context, osdmap, base.id)
-      const nextTier = nextPool(context, osdmap, tier.id)
-      const tiers = new Set([...nextBase.tiers].filter((id) => id !== tier.id))
+      const tiers = new Set([...base.pool.tiers].filter((id) => id !== tier.id))
       const nextPending = withPool(
-        withPool(osdmap, base.id, { ...nextBase, tiers }),
+        withPool(osdmap, base.id, { ...base.pool, tiers }),
         tier.id,
-        withoutTier(nextTier),
+        withoutTier(tier.pool),
       )
       return prepared(request, { osdmap: nextPending }, done(text))
     }),

@@ -4,7 +4,7 @@ import { withOpsResent } from '#ceph/map/osd-map/pool.ts'
 import { serviceCommand } from '#service/command/command.ts'
 import { replied, done, failed, prepared } from '#service/command/reply.ts'
 import type { CommandReply } from '#service/contract.ts'
-import { nextPool, withPool } from '#service/osdmap/pending.ts'
+import { withPool } from '#service/osdmap/pending.ts'
 import type { NamedPool } from '#service/osdmap/pool/pool-name.ts'
 import { withPools } from '../tier.ts'
 
@@ -23,15 +23,11 @@ export const tierSetOverlay = serviceCommand({
       const { osdmap } = pendings
       const { epoch } = osdmap.inc
       const withBase = withPool(osdmap, base.id, {
-        ...withOpsResent(nextPool(context, osdmap, base.id), epoch),
+        ...withOpsResent(base.pool, epoch),
         readTier: overlay.id,
         writeTier: overlay.id,
       })
-      const nextPending = withPool(
-        withBase,
-        overlay.id,
-        withOpsResent(nextPool(context, withBase, overlay.id), epoch),
-      )
+      const nextPending = withPool(withBase, overlay.id, withOpsResent(overlay.pool, epoch))
       const warning = overlay.pool.cacheMode === 0 ? ' (WARNING: overlay pool cache_mode is still NONE)' : ''
       return prepared(request, { osdmap: nextPending }, done(text + warning))
     }),

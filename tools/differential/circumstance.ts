@@ -16,6 +16,13 @@ const hasLinkedOsd = ({ buckets }: CrushDump): boolean => {
 export const isUnlinked = ({ buckets }: CrushDump, osd: unknown): boolean =>
   typeof osd === 'number' && !buckets.some(({ items }) => items.some(({ id }) => id === osd))
 
+/** Whether a daemon is creating or starting a rank in a file system that has another daemon. */
+const hasJoiningRank = ({ filesystems }: FsDump): boolean =>
+  filesystems.some(
+    ({ mdsmap: { info } }) =>
+      Object.keys(info).length > 1 && /up:(creating|starting)/.test(JSON.stringify(info)),
+  )
+
 /** Whether a standby has a format that a file system without daemons lacks. */
 const hasNewerStandby = ({ filesystems, standbys }: FsDump): boolean =>
   filesystems.some(
@@ -90,6 +97,9 @@ export const circumstances = (
     : '') +
   (isUnlinked(before.crush, writes.at(-1)?.['id']) ? ', of an unlinked OSD' : '') +
   (JSON.stringify(before.fsmap).includes('up:starting') ? ', with a starting rank' : '') +
+  (hasJoiningRank(before.fsmap) && /"(failed|damaged)":\[\d|up:replay/.test(JSON.stringify(fsmap))
+    ? ', after a failure beside a new rank'
+    : '') +
   (hasLinkedOsd(crush) ? ', with an OSD in several buckets' : '') +
   (crush.buckets.some(({ alg }) => alg !== 'straw2') ? ', with a straw bucket' : '') +
   (isInverted(crush) ? ', in an inverted hierarchy' : '') +

@@ -67,6 +67,22 @@ describe('a metadata server', () => {
     assert.match(cluster.ok({ prefix: 'mds metadata', who: 'a' }), /"hostname": "h1"/)
   })
 
+  it('that is creating a rank is failed together with another rank, whose failure it would ignore', () => {
+    const { cluster, b } = served()
+    cluster.ok({ prefix: 'fs set', fs_name: 'fs', var: 'max_mds', val: '2' })
+    cluster.tick()
+    assert.equal(b.state, CREATING)
+    const c = Daemon.booted(cluster, 'c', 4103)
+    cluster.ok({ prefix: 'mds fail', role_or_gid: '0' })
+    cluster.tick()
+    assert.deepEqual([b.state, c.state, [...mdsMapOf(cluster).in]], [undefined, REPLAY, [0]])
+    assert.ok(isFenced(cluster, b))
+    const d = Daemon.booted(cluster, 'd', 4104)
+    for (const state of [RECONNECT, REJOIN, ACTIVE]) c.become(state)
+    cluster.tick()
+    assert.equal(d.state, CREATING)
+  })
+
   it('learns at once that its file system wants a standby', () => {
     const { cluster, a } = served()
     cluster.tick()

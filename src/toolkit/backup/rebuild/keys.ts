@@ -19,7 +19,7 @@ const DAEMON_CAPS: Readonly<Record<string, Readonly<Record<string, string>>>> = 
   mds: { mon: 'allow profile mds', mgr: 'allow profile mds', osd: 'allow rw tag cephfs *=*', mds: 'allow' },
 }
 
-export type NamedKeyring = readonly [name: string, keys: KeyMap]
+type NamedKeyring = readonly [name: string, keys: KeyMap]
 
 export const readKeyrings = (files: readonly string[]): readonly NamedKeyring[] =>
   files.map((file) => [file, getOrThrow(readKeyring(file))])

@@ -55,7 +55,11 @@ const printPeer = (state: MonitorState | undefined, connection: number): string 
 }
 
 /** Formats a step's number, time and event. */
-export const printCause = ({ number, cause, before }: ReplayedStep): string => {
+export const printCause = ({
+  number,
+  cause,
+  before,
+}: Pick<ReplayedStep, 'number' | 'cause'> & Partial<ReplayedStep>): string => {
   if (cause._tag === 'Start')
     return `step ${number}, ${printTime(cause.config.startedMs)}: the process starts`
   const { now, bootMs: _bootMs, awakeMs: _awakeMs, entropy: _entropy, ...unstamped } = cause

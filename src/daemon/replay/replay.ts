@@ -41,6 +41,8 @@ export interface ReplaySettings {
   /** Whether steps also emit trace lines. */
   readonly trace?: boolean
   readonly onStep?: (step: ReplayedStep) => void
+  /** Called for each step that is not replayed. */
+  readonly onSkipped?: (step: Pick<ReplayedStep, 'number' | 'cause'>) => void
   /** Replaces the monitor's step function. */
   readonly step?: typeof step
 }
@@ -58,6 +60,8 @@ export interface ReplayResult {
   stepCount: number
   /** How many steps were replayed. Steps are skipped after a difference, and in a file whose beginning is lost. */
   replayedCount: number
+  /** The versions of Monclave that have recorded the files. */
+  readonly versions: Set<string>
   findingCount: number
   /** The first FINDINGS_MAX distinct findings. */
   readonly findings: (Finding & { readonly number: number })[]
@@ -103,6 +107,7 @@ export class MonitorReplay {
   readonly result: ReplayResult = {
     stepCount: 0,
     replayedCount: 0,
+    versions: new Set(),
     findingCount: 0,
     findings: [],
     hash: { recorded: 0, replayed: 0 },
@@ -146,6 +151,7 @@ export class MonitorReplay {
 
   private begin({ head: { startedMs, firstStep, version }, snapshot }: RecordingFile): void {
     const rename = namesOfVersion(version)
+    this.result.versions.add(version)
     if (startedMs !== this.next.startedMs || firstStep !== this.next.firstStep) this.state = undefined
     this.next = { startedMs, firstStep }
     const field = this.state && snapshot && firstDifference(this.state, snapshot, rename)
@@ -179,7 +185,7 @@ export class MonitorReplay {
       if (outcome !== 'missed') this.state = this.compareStep(stepResult, outcome)
       this.settings.onStep?.({ number: result.stepCount, cause, before, after, effects })
       result.replayedCount++
-    }
+    } else this.settings.onSkipped?.({ number: result.stepCount, cause })
     result.stepCount++
     this.next.firstStep++
   }

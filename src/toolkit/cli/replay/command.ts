@@ -24,8 +24,8 @@ export const replayCommand = (finish: (code: number) => void): Command =>
     .option('-o, --out <file>', 'the page', 'replay.html')
     .option('--option <name=value>', 'replay with this option of the monitors; may be repeated', collect)
     .option(
-      '--show <monitor:steps>',
-      'only print these steps with their effects and log, such as a:120 or a:100-120',
+      '--show <monitor[:steps]>',
+      'only print these steps with their effects and log, such as a:120 or a:100-120, or all of a monitor',
     )
     .option('--traces <directory>', 'also write the traces, for the conformance check')
     .action(async (directory: string, args: ReplayArguments) => {

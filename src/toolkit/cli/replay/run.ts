@@ -2,6 +2,7 @@
 import { mkdirSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
+import { oneLine } from '#base/text.ts'
 import { Options } from '#ceph/config/options.ts'
 import { TRACE_SUFFIX } from '#consensus/trace/effect.ts'
 import type { TraceLine } from '#consensus/trace/line.ts'
@@ -10,6 +11,7 @@ import type { ReplayedStep, ReplayResult, ReplaySettings } from '#daemon/replay/
 import { replaceFileSync } from '#io/os/replace-file.ts'
 import { trySystemCall } from '#io/os/system-error.ts'
 import { outputProblem } from '#io/os/write-output.ts'
+import { MONCLAVE_VERSION } from '#io/version.ts'
 import { createScreen } from '#toolkit/launch/screen.ts'
 import { EVENTS_MAX, writePage } from '../write-report.ts'
 import type { ReplayArguments } from './command.ts'
@@ -18,6 +20,7 @@ import { listRecordedMonitors, type RecordedMonitor, replayFiles } from './direc
 const EXIT = { same: 0, differs: 1, error: 2 } as const
 const CHANGED_LINES_MAX = 8
 const STACK_LINES_MAX = 6
+const VERSION_CHARS_MAX = 80
 
 const { print } = createScreen(1, () => undefined)
 const errors = createScreen(2, () => process.stderr.columns)
@@ -78,26 +81,40 @@ const showSteps = (
   options: OptionTexts,
   selection: string,
 ): E.Either<string, number> => {
-  const [, name, from, to = from] = /^(?:mon\.)?([^:]+):(\d+)(?:-(\d+))?$/.exec(selection) ?? []
+  const [, name, from, to = from] = /^(?:mon\.)?([^:]+)(?::(\d+)(?:-(\d+))?)?$/.exec(selection) ?? []
+  const lastStep = Number(to ?? Infinity)
   const monitor = monitors.find((one) => one.name === name)
   if (monitor === undefined)
     return E.left(
-      `--show ${selection}: expected MONITOR:STEP or MONITOR:FIRST-LAST; the monitors are ${monitors.map((one) => one.name).join(', ')}`,
+      `--show ${selection}: expected MONITOR, MONITOR:STEP or MONITOR:FIRST-LAST; the monitors are ${monitors.map((one) => one.name).join(', ')}`,
     )
   let shownCount = 0
-  const onStep = (step: ReplayedStep): void => {
-    if (step.number < Number(from) || step.number > Number(to)) return
+  const show = (step: Pick<ReplayedStep, 'number' | 'cause'>, lines: () => readonly string[]): void => {
+    if (step.number < Number(from ?? 0) || step.number > lastStep) return
     if (shownCount++ === 0) errors.setStatus('')
-    print([printCause(step), ...outcomeLines(step)].join('\n  '))
+    print([printCause(step), ...lines()].join('\n  '))
   }
-  return E.flatMap(replay(monitor, { options, onStep }, Number(to)), () =>
-    shownCount > 0
-      ? E.right(EXIT.same)
-      : E.left(
-          `--show ${selection}: no such step is replayed; without --show, the replay lists the available steps`,
-        ),
-  )
+  const settings: ReplaySettings = {
+    options,
+    onStep: (step) => show(step, () => outcomeLines(step)),
+    onSkipped: (step) => show(step, () => ['not replayed']),
+  }
+  return E.flatMap(replay(monitor, settings, lastStep), (result) => {
+    if (shownCount === 0)
+      return E.left(`--show ${selection}: mon.${monitor.name} has ${result.stepCount} steps, numbered from 0`)
+    for (const line of versionLines(result)) errors.print(line)
+    return E.right(EXIT.same)
+  })
 }
+
+/** Names the version that can replay a recording, unless it is this one. */
+const versionLines = ({ versions }: ReplayResult): readonly string[] =>
+  [...versions]
+    .filter((version) => version !== MONCLAVE_VERSION)
+    .map(
+      (version) =>
+        `recorded by Monclave ${oneLine(version, VERSION_CHARS_MAX)}, which can replay it; this is ${MONCLAVE_VERSION}`,
+    )
 
 /** The last lines of a monitor's trace. */
 class Trace {
@@ -167,7 +184,10 @@ const replayAll = (
     const result = replay(monitor, { options, trace: true, onStep: (step) => trace.add(name, step) })
     if (E.isLeft(result)) return result
     print(printResult(name, result.right))
-    for (const line of explainFindings(monitor, options, result.right)) print(`  ${line}`)
+    for (const line of [...explainFindings(monitor, options, result.right), ...versionLines(result.right)])
+      print(`  ${line}`)
+    if (result.right.replayedCount < result.right.stepCount)
+      print(`  --show ${name} lists all steps, also those that are not replayed`)
     replays.push({ name, result: result.right, trace })
   }
   if (replays.every(({ result }) => result.replayedCount === 0))

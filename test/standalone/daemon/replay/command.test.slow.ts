@@ -4,6 +4,7 @@ import { spawnSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import {
   cpSync,
+  mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
@@ -15,6 +16,7 @@ import {
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
+import { fixture } from '#test/fixture/fixture.ts'
 import { readTrace } from '#toolkit/cli/read-trace.ts'
 import { startCluster } from '#toolkit/library/monclave.ts'
 import { assertDirectoryReplays } from '#tools/replay/chaos.ts'
@@ -60,6 +62,7 @@ describe('a recording', () => {
   it('replays to the recorded hashes, with the traces that the monitors wrote, and to a private page', async () => {
     const { code, out } = replay('run', '--traces', at('replayed'))
     assert.equal(code, 0, out)
+    assert.doesNotMatch(out, /recorded by/)
     assert.equal(out.match(/^mon\.[abc]: \d+ steps from .* as recorded$/gm)?.length, 3)
     for (const file of readdirSync(at('live')).filter((name) => name.endsWith('.trace.ndjson'))) {
       const live = await readTrace(at('live', file))
@@ -79,6 +82,23 @@ describe('a recording', () => {
     assert.match(out, /page\.html#\d+: the last event of mon\.a/)
     const shown = replay('run', '--show', `a:${step}`)
     assert.match(shown.out, new RegExp(`^step ${step}, .*\\n(?: {2}.*\\n)+$`))
+  })
+
+  it('of an earlier version lists all its steps, and names the version that can replay it', () => {
+    // The in-memory quorum has recorded this file, under the version `test`.
+    mkdirSync(at('earlier'))
+    writeFileSync(at('earlier', 'c.00000001.recording'), fixture('replay/follower-0.5.0.recording'))
+    const { code, out } = replay('earlier')
+    const [, replayedCount, stepCount] = /^mon\.c: (\d+) of (\d+) steps/.exec(out) ?? assert.fail(out)
+    assert.match(out, /recorded by Monclave test, which can replay it[^]*--show c lists all steps/)
+    assert.equal(code, 1)
+    const listed = replay('earlier', '--show', 'c')
+    assert.deepEqual(
+      [...listed.out.matchAll(/^step (\d+), \S+: \S/gm)].map(([, number]) => Number(number)),
+      [...Array(Number(stepCount)).keys()],
+    )
+    assert.equal(listed.out.match(/^ {2}not replayed$/gm)?.length, Number(stepCount) - Number(replayedCount))
+    assert.match(listed.err, /recorded by Monclave test,/)
   })
 
   it('replays up to where a killed process has written it', () => {

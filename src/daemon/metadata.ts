@@ -6,6 +6,8 @@ import { readFileSync } from 'node:fs'
 import { arch, cpus, hostname, release, type, version } from 'node:os'
 import { byBytes, sortedEntries } from '#base/ordered.ts'
 import { printAddrvec, type EntityAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import { MONCLAVE_VERSION_FIELD } from '#ceph/codec/type/mon-metadata.ts'
+import { MONCLAVE_VERSION } from '#io/version.ts'
 
 // Maps Node's architecture names to the machine names of uname.
 const UNAME_MACHINES: ReadonlyMap<string, string> = new Map([
@@ -36,6 +38,7 @@ export const hostMetadata = (addrs: EntityAddrvec): ReadonlyMap<string, string> 
     ['kernel_version', release()],
     ['mem_swap_kb', memory.get('SwapTotal')],
     ['mem_total_kb', memory.get('MemTotal')],
+    [MONCLAVE_VERSION_FIELD, MONCLAVE_VERSION],
     ['os', type()],
   ]
   const known = facts.flatMap(([name, value]) => (value === undefined ? [] : [[name, value] as const]))

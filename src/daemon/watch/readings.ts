@@ -1,5 +1,6 @@
 /** The metrics that are read from the monitor at each scrape, one `Reading` per metric. */
 import type { ReadCounts } from '#io/rocksdb/kv.ts'
+import { MONCLAVE_VERSION } from '#io/version.ts'
 import { incompleteStoresOf } from '#monitor/commit/sync/incomplete.ts'
 import { optionsOf } from '#monitor/core/context.ts'
 import { ownRelease } from '#monitor/core/release.ts'
@@ -59,12 +60,13 @@ const leaseMs = ({ state: { lease, paxos }, clocks }: ReadingInput): number =>
 const QUORUM: readonly Reading[] = [
   {
     name: 'info',
-    help: 'Monitor metadata as labels; always 1',
+    help: 'Always 1; `version` is that of Ceph',
     kind: 'gauge',
-    labels: ['mon', 'fsid', 'version'],
+    labels: ['mon', 'fsid', 'version', 'monclave_version'],
     read: ({ state }) => {
       const { name, fsid } = state.config
-      return [[1, { mon: name, fsid, version: ownRelease(state).version }]]
+      const { version } = ownRelease(state)
+      return [[1, { mon: name, fsid, version, monclave_version: MONCLAVE_VERSION }]]
     },
   },
   {

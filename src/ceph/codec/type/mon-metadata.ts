@@ -18,3 +18,6 @@ export const encodeMonMetadata = (w: Writer, metadata: MonMetadata): void =>
 
 /** A metadata field that only Monclave's monitors send: the newest Ceph release that the monitor supports. */
 export const NEWEST_RELEASE_FIELD = 'monclave_newest_release'
+
+/** The metadata field with Monclave's own version. Versions up to 0.8.0 do not send it. */
+export const MONCLAVE_VERSION_FIELD = 'monclave_version'

@@ -9,6 +9,7 @@ import { randomUUID } from 'node:crypto'
 import { chmodSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
+import { MONCLAVE_VERSION } from '#io/version.ts'
 import { firstPort } from '#test/ceph/support/ports.ts'
 import { haveCeph } from '#test/ceph/support/real-mon.ts'
 import { examplesIn } from '#tools/docs/examples.ts'
@@ -85,8 +86,7 @@ describe('the commands for operators', () => {
     }
   }
 
-  const isOurs = (name: string): boolean =>
-    shell(`ceph mon metadata ${name}`).includes('monclave_newest_release')
+  const isOurs = (name: string): boolean => shell(`ceph mon metadata ${name}`).includes('monclave_version')
 
   /**
    * Waits until a, b and c are in the quorum, and each is ours or not, as given. The others may not notice a restart at
@@ -176,7 +176,7 @@ describe('the commands for operators', () => {
     follow(REPLACE, 0)
     await quorumOf([true, false, false])
     const counts = JSON.parse(follow(REPLACE, 1)) as unknown
-    assert.deepEqual(counts, { umbrella: 1, unknown: 2 })
+    assert.deepEqual(counts, { [MONCLAVE_VERSION]: 1, unknown: 2 })
   })
 
   it('replace ours with the real one again', async () => {

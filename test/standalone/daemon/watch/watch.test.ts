@@ -7,6 +7,7 @@ import { get, request, type IncomingHttpHeaders, type Server } from 'node:http'
 import { connect } from 'node:net'
 import { isLocalName, parseWatchAddress, peerPageUrl } from '#daemon/watch/access.ts'
 import { Watch } from '#daemon/watch/watch.ts'
+import { MONCLAVE_VERSION } from '#io/version.ts'
 import { WatchedQuorum } from './watched-quorum.ts'
 
 interface Reply {
@@ -85,6 +86,7 @@ describe('the HTTP server of a monitor', () => {
     assert.equal(values.get('monclave_role{role="leader"}'), 1)
     assert.equal(values.get('monclave_role{role="peon"}'), 0)
     assert.equal(values.get('monclave_quorum_monitors'), 3)
+    assert.ok(/^monclave_info\{.*/m.exec(text)?.[0].includes(`monclave_version="${MONCLAVE_VERSION}"`))
     assert.equal(
       values.get('monclave_paxos_committed_version'),
       Number(quorum.mon(0).state.paxos.stored.lastCommitted),

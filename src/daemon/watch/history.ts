@@ -1,8 +1,8 @@
 /**
- * Records the events since a monitor's start that MonitorState does not keep: elections and their causes,
+ * Records the events since a monitor's start that MonitorState does not keep: its times without a quorum,
  * proposals and their latencies, cluster log lines, and refused logins.
  *
- * Limits: the newest ELECTIONS_MAX, PROPOSALS_MAX and LINES_MAX are kept.
+ * Limits: the newest PROPOSALS_MAX and LINES_MAX are kept.
  * Units:  ms since 1970 for timestamps; durations by a monotonic clock.
  */
 import { lastItems } from '#base/ordered.ts'
@@ -10,29 +10,20 @@ import type { RefusalKind } from '#ceph/auth/refusal.ts'
 import { printEntityName } from '#ceph/codec/type/entity-name.ts'
 import { CLOG, type LogEntry, type LogSummary } from '#ceph/codec/type/log-entry.ts'
 import { msOfUtime } from '#ceph/codec/type/utime.ts'
-import { rankOfAddrs } from '#ceph/map/mon-map/rank.ts'
 import { PAXOS_OP } from '#ceph/message/mon-paxos.ts'
 import type { MonitorEvent } from '#monitor/core/event.ts'
 import type { MonitorState } from '#monitor/core/state.ts'
 import { instantOf } from '#monitor/core/steady-clock.ts'
-import { hasPeers, roundLengthMs } from '#monitor/detection/heartbeat/round.ts'
 import { SERVICE_ORDER } from '#service/contract.ts'
 import { levelLabelOf } from '#service/log/level.ts'
-import { ELECTIONS_MAX, mergeElections, PROPOSALS_MAX } from './merge-reports.ts'
 import type { LogLine } from './page-data.ts'
-import type { Election, Proposal } from './peer-report.ts'
+import type { Proposal } from './peer-report.ts'
+import { PROPOSALS_MAX } from './proposals.ts'
+import { QuorumGaps } from './quorum-gaps.ts'
 
 const LINES_MAX = 100
 /** The only log channel that is recorded. The audit channel reveals who ran which command, so it is left to the log file. */
 const CHANNEL = 'cluster'
-
-/** A monitor has hung if it takes no step for this much longer than a round of heartbeats. */
-const HANG_MS_MIN = 1000
-/** A monitor that leaves its quorum this soon after a hang has in effect left it when the hang began. Ceph's timers take 10 s. */
-const HANG_NOTICED_MS = 12_000
-
-/** After a hang, a monitor needs up to this long to learn from its peers that its quorum has ended. */
-const WAKING_MS = 2000
 
 const GAP_TEXT = '… this monitor may have missed lines here; `ceph log last` has them'
 
@@ -43,20 +34,6 @@ export interface Step {
   readonly event: MonitorEvent
   /** When the step ended; the start time is in `event`. */
   readonly endedAwakeMs: number
-}
-
-/** Why a monitor left its quorum. */
-type QuorumLossCause = Pick<Election, 'why' | 'isHearsay'>
-
-interface Departure extends QuorumLossCause, Instant {
-  readonly isSinceStart: boolean
-  readonly leftEpoch: number | undefined
-}
-
-interface Instant {
-  /** By the monotonic clock. */
-  readonly sinceMs: number
-  readonly atMs: number
 }
 
 interface ProposalInProgress {
@@ -72,85 +49,22 @@ const appendBounded = <A>(retained: readonly A[], added: readonly A[], max: numb
   added.length === 0 ? retained : lastItems([...retained, ...added], max)
 
 export class History {
-  elections: readonly Election[] = []
+  readonly gaps = new QuorumGaps()
   proposals: readonly Proposal[] = []
   lines: readonly LogLine[] = []
   readonly refusals = new Map<RefusalKind, number>()
   /** Proposals whose quorum ended before they were committed. */
   abandonedCount = 0
-  /** When and why this monitor last left a quorum, or started; undefined until the first step. */
-  private lastDeparture: Departure | undefined
-  private lastStep: Instant | undefined
-  /** The last hang, until a proposal that began after it has shown that the quorum still works. */
-  private hang: { readonly start: Instant; readonly endMs: number } | undefined
   private inProgress: ProposalInProgress | undefined
-
-  /** When this monitor last left a quorum, or started; undefined until the first step. */
-  get leftQuorumAtMs(): number | undefined {
-    return this.lastDeparture?.atMs
-  }
 
   /** Records a step. Returns the proposal that was committed in this step, if any. */
   follow(step: Step): Proposal | undefined {
-    this.recordHang(step)
+    this.gaps.follow(step)
     if (step.before === step.after) return undefined
-    this.recordQuorumChange(step)
     const proposal = this.trackProposal(step)
     this.recordLogLines(step)
     this.countRefusedLogins(step)
     return proposal
-  }
-
-  /** Merges a peer's elections into the own ones, so that what it has seen outlasts its restart. */
-  adopt(elections: readonly Election[]): void {
-    this.elections = mergeElections([this.elections, elections]).toReversed()
-  }
-
-  /** Whether the monitor has just hung, so that the others may have ended its quorum without its knowledge. */
-  isWaking(state: MonitorState, awakeMs: number): boolean {
-    return this.isOverdue(state, awakeMs) || awakeMs - (this.hang?.endMs ?? -Infinity) < WAKING_MS
-  }
-
-  /** A monitor without peers has no heartbeats, and so may rest for longer. */
-  private isOverdue(state: MonitorState, awakeMs: number): boolean {
-    const quietMs = roundLengthMs(state, state.peers.roundsLeft) + HANG_MS_MIN
-    return hasPeers(state) && awakeMs - (this.lastStep?.sinceMs ?? awakeMs) > quietMs
-  }
-
-  private recordHang({ before, event }: Step): void {
-    const { lastStep } = this
-    if (lastStep !== undefined && this.isOverdue(before, event.awakeMs))
-      this.hang = { start: lastStep, endMs: event.awakeMs }
-    this.lastStep = { sinceMs: event.awakeMs, atMs: event.now }
-  }
-
-  private recordQuorumChange(step: Step): void {
-    const { before, after, event } = step
-    this.lastDeparture ??= {
-      why: `mon.${after.config.name} has started`,
-      isHearsay: false,
-      isSinceStart: true,
-      leftEpoch: undefined,
-      sinceMs: event.awakeMs,
-      atMs: event.now,
-    }
-    if (before.quorum === after.quorum) return
-    if (before.quorum.ranks.length > 0) {
-      const { hang } = this
-      const hasHung = hang !== undefined && event.awakeMs - hang.endMs < HANG_NOTICED_MS
-      const left = hasHung
-        ? { why: `mon.${after.config.name} has hung`, isHearsay: false, ...hang.start }
-        : { ...quorumLossCause(step), sinceMs: event.awakeMs, atMs: event.now }
-      this.lastDeparture = { ...left, isSinceStart: false, leftEpoch: before.quorum.epoch }
-    }
-    this.hang = undefined
-    const { ranks, epoch, leader } = after.quorum
-    if (ranks.length === 0) return
-    const nameOf = (rank: number): string => after.monmap.ranks[rank] ?? `rank ${rank}`
-    const { sinceMs, atMs: _atMs, ...cause } = this.lastDeparture
-    const election = { atMs: event.now, epoch, leader: nameOf(leader), members: ranks.map(nameOf) }
-    const tookMs = event.awakeMs - sinceMs
-    this.elections = appendBounded(this.elections, [{ ...election, ...cause, tookMs }], ELECTIONS_MAX)
   }
 
   private trackProposal(step: Step): Proposal | undefined {
@@ -197,7 +111,6 @@ export class History {
   private endProposal({ before, after, event, endedAwakeMs }: Step): Proposal | undefined {
     if (this.inProgress === undefined) return undefined
     const { sinceMs, bytes, queueMs, diskMs, peersMs } = this.inProgress
-    if (sinceMs > (this.hang?.endMs ?? 0) + HANG_MS_MIN) this.hang = undefined
     const changedServices = SERVICE_ORDER.filter(
       (name) => after.services[name].lastCommitted > before.services[name].lastCommitted,
     )
@@ -258,13 +171,6 @@ const entriesSince = (
     entries: retained.length < entries.length ? entries : retained,
     hasGap: retained.length > 0 && retained.length === tail.length && old.seq > 0n,
   }
-}
-
-const quorumLossCause = ({ before, after, event }: Step): QuorumLossCause => {
-  if (event._tag !== 'MessageReceived' || event.message._tag !== 'MMonElection')
-    return { why: after.bootstrapReason, isHearsay: false }
-  const rank = rankOfAddrs(before.monmap, before.monConnections.get(event.connection)?.addrs ?? [])
-  return { why: `mon.${before.monmap.ranks[rank] ?? '?'} called an election`, isHearsay: true }
 }
 
 const toLogLine = ({ stamp, name, prio, msg }: LogEntry): LogLine => ({

@@ -1,12 +1,24 @@
 /** What a monitor sends to its status page: a `View` every second, and an `OsdTree` when it changes. Units: times are ms since 1970. */
-import type { Election, Proposal } from './timeline.ts'
+import type { Proposal } from './timeline.ts'
 
 /** The monitor is in no quorum, so its maps, health and cluster log may be outdated. */
 interface Outage {
-  /** When it left its last quorum, or started. */
+  /** When it last heard its quorum, or started. */
   readonly sinceMs: number
   /** What is missing, and what the operator can do. */
   readonly advice: readonly string[]
+}
+
+/** A time in which the monitor that serves the page was without its quorum. */
+export interface QuorumGap {
+  /** When it last heard its quorum, and how long before `againMs` that was by a monotonic clock; null before its first quorum. */
+  readonly lastHeard: { readonly atMs: number; readonly gapMs: number } | null
+  /** When it was in a quorum again, of this leader and these members. */
+  readonly againMs: number
+  readonly leader: string
+  readonly members: readonly string[]
+  /** What ended its previous quorum, as it saw it. */
+  readonly why: string
 }
 
 export interface LogLine {
@@ -75,7 +87,10 @@ export interface MonitorView {
   /** The address of a peer's status page, with a pass for its process; null if none is known that the reader can reach. */
   readonly pageUrl: string | null
   readonly host: string
+  /** The version of Ceph that it acts as. */
   readonly version: string
+  /** The program that it ran when it last voted, such as `Monclave 0.9.0`; empty if it has never voted. */
+  readonly program: string
   readonly role: 'leader' | 'peon' | 'outside'
   /** The phase that the monitor reports; empty when it has reported none. */
   readonly phase: string
@@ -90,11 +105,16 @@ export interface MonitorView {
 }
 
 export interface View {
-  readonly self: { readonly name: string; readonly phase: string; readonly startedMs: number }
+  readonly self: {
+    readonly name: string
+    readonly phase: string
+    readonly startedMs: number
+    readonly version: string
+  }
   readonly nowMs: number
   readonly fsid: string
   readonly cluster: ClusterView
-  readonly quorum: { readonly epoch: number; readonly sinceMs: number; readonly leader: string | null }
+  readonly quorum: { readonly leader: string | null }
   readonly monitors: readonly MonitorView[]
   readonly links: readonly { readonly between: readonly [string, string]; readonly reach: LinkState }[]
   /** Why the pre-vote is off; null while it is on. */
@@ -102,7 +122,7 @@ export interface View {
   readonly lastCommitted: number
   /** Null while this monitor is in a quorum. */
   readonly outage: Outage | null
-  /** Null while the health cannot be read, during an outage, and just after the monitor has hung. */
+  /** Null while the health cannot be read, during an outage, and until the monitor has caught up with its quorum. */
   readonly health: {
     readonly status: string
     /** `untilMs` is null for a mute that does not expire. */
@@ -113,7 +133,7 @@ export interface View {
     }[]
     readonly checks: readonly { readonly code: string; readonly severity: string; readonly text: string }[]
   } | null
-  readonly elections: readonly Election[]
+  readonly gaps: readonly QuorumGap[]
   readonly proposals: readonly Proposal[]
   readonly lines: readonly LogLine[]
   readonly sessions: {

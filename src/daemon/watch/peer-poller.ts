@@ -1,5 +1,5 @@
 /**
- * Keeps a monitor's history, reports it to peer monitors on request, and polls them for their reports after an election, and while
+ * Keeps a monitor's history, reports it to peer monitors on request, and polls them for their reports while
  * somebody reads this monitor's status page. The poller runs outside the monitor's state machine, and its requests cause no commits.
  *
  * The request is an MCommand, as with `ceph tell`, over the connection that two monitors already have.
@@ -14,7 +14,13 @@ import type { MonitorEffect } from '#monitor/core/effect.ts'
 import type { MonitorState } from '#monitor/core/state.ts'
 import { isAway } from '#monitor/detection/peer/access.ts'
 import { History, type Step } from './history.ts'
-import { parsePeerReport, peerReportOf, type Proposal, type PeerReport } from './peer-report.ts'
+import {
+  parsePeerReport,
+  peerReportOf,
+  printPeerReport,
+  type Proposal,
+  type PeerReport,
+} from './peer-report.ts'
 
 const REPORT_REQUEST = '{"prefix":"monclave seen"}'
 const SILENT_MS = 3000
@@ -120,7 +126,7 @@ export class PeerPoller {
       return true
     }
     if (message._tag !== 'MCommand' || message.cmd.join('') !== REPORT_REQUEST) return false
-    const data = Buffer.from(JSON.stringify(peerReportOf(state, this.history, this.page)))
+    const data = printPeerReport(peerReportOf(state, this.history, this.page))
     const reply = { _tag: 'MCommandReply', result: 0, text: '', data } as const
     this.options.send({ _tag: 'Send', connection, message: reply, tid })
     return true
@@ -128,10 +134,8 @@ export class PeerPoller {
 
   private onReply(name: string, tid: bigint, data: Buffer): void {
     if (this.peers.get(name)?.pendingRequest?.tid !== tid) return
-    const report = parsePeerReport(data)
-    this.history.adopt(report?.elections ?? [])
     this.peers.set(name, {
-      report,
+      report: parsePeerReport(data),
       lastReplyMs: this.options.awakeMs(),
       pendingRequest: undefined,
     })

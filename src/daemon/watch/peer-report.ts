@@ -1,6 +1,6 @@
 /**
  * The report that a monitor sends to its peers for the status page: its role in the quorum, which monitors it can reach, and
- * its recent elections and proposals. The format is JSON, so that monitors of different versions can read each other's reports.
+ * its recent proposals. The format is JSON, so that monitors of different versions can read each other's reports.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
@@ -9,7 +9,7 @@ import type { MonitorState } from '#monitor/core/state.ts'
 import { isAway } from '#monitor/detection/peer/access.ts'
 import { quorumNames } from '#monitor/operator/status/mon-status.ts'
 import type { History } from './history.ts'
-import { Election, Proposal } from './timeline.ts'
+import { Proposal } from './timeline.ts'
 
 /** The size limit of a report, far above what a `PeerReport` can reach within the limits of `History`. */
 const REPORT_BYTES_MAX = 1 << 18
@@ -23,20 +23,17 @@ const PeerReport = t.readonly(
     /** The nonce of that page's process, from which a link's pass is made. */
     pageNonce: t.union([t.string, t.undefined]),
     /** Outside a quorum, `members` is empty and `epoch` is the latest election epoch. */
-    quorum: t.readonly(
-      t.type({ epoch: t.number, sinceMs: t.number, leader: t.string, members: t.readonlyArray(t.string) }),
-    ),
+    quorum: t.readonly(t.type({ epoch: t.number, leader: t.string, members: t.readonlyArray(t.string) })),
     /** The last version that Paxos has committed. */
     committed: t.number,
     /** Whether the reporting monitor can reach each other monitor; monitors that it has not tried are omitted. */
     hears: t.record(t.string, t.boolean),
-    /** Recent elections and proposals, oldest first. */
-    elections: t.readonlyArray(Election),
+    /** Recent proposals, oldest first. */
     proposals: t.readonlyArray(Proposal),
   }),
 )
 
-export type { Election, Proposal }
+export type { Proposal }
 export type PeerReport = t.TypeOf<typeof PeerReport>
 
 /** Parses a peer's report; undefined if it is too large or cannot be decoded, as may happen with another version. */
@@ -47,9 +44,13 @@ export const parsePeerReport = (data: Buffer): PeerReport | undefined => {
   return E.isRight(report) ? report.right : undefined
 }
 
+/** A monitor of 0.8.0 accepts a report only with `elections` and `quorum.sinceMs`. */
+export const printPeerReport = (report: PeerReport): Buffer =>
+  Buffer.from(JSON.stringify({ ...report, quorum: { ...report.quorum, sinceMs: 0 }, elections: [] }))
+
 export const peerReportOf = (
   state: MonitorState,
-  { elections, proposals }: History,
+  { proposals }: History,
   page?: { readonly address: string; readonly nonce: string },
 ): PeerReport => {
   const { quorum, monmap, phase, paxos } = state
@@ -60,7 +61,6 @@ export const peerReportOf = (
     pageNonce: page?.nonce,
     quorum: {
       epoch: state.election.epoch,
-      sinceMs: elections.find(({ epoch }) => epoch === state.election.epoch)?.atMs ?? 0,
       leader: monmap.ranks[quorum.leader] ?? '',
       members: quorumNames(state),
     },
@@ -71,7 +71,6 @@ export const peerReportOf = (
         return isHeard === undefined ? [] : [[name, isHeard]]
       }),
     ),
-    elections,
     proposals,
   }
 }

@@ -1,27 +1,7 @@
-/** Elections and proposals, as monitors report them to each other and to the status page. */
+/** Proposals, as monitors report them to each other and to the status page. */
 import * as t from 'io-ts'
 
 const MaybeMs = t.union([t.number, t.undefined])
-
-export const Election = t.readonly(
-  t.type({
-    /** Milliseconds since 1970. */
-    atMs: t.number,
-    epoch: t.number,
-    leader: t.string,
-    members: t.readonlyArray(t.string),
-    /** Why the previous quorum ended, as this monitor saw it. */
-    why: t.string,
-    /** True if another monitor called the election. `why` then only names that monitor, whose own report has the cause. */
-    isHearsay: t.boolean,
-    /** How long this monitor was out of quorum, or hung before that. */
-    tookMs: t.number,
-    /** True if `tookMs` counts from the monitor's start, so that the outage may have been longer. Earlier versions omit it. */
-    isSinceStart: t.union([t.boolean, t.undefined]),
-    /** The epoch of the quorum whose end `why` explains; undefined after a start. Earlier versions omit it. */
-    leftEpoch: t.union([t.number, t.undefined]),
-  }),
-)
 
 export const Proposal = t.readonly(
   t.type({
@@ -43,5 +23,4 @@ export const Proposal = t.readonly(
   }),
 )
 
-export type Election = t.TypeOf<typeof Election>
 export type Proposal = t.TypeOf<typeof Proposal>

@@ -6,8 +6,10 @@ import { byBytes, byNumber, sortedEntries } from '#base/ordered.ts'
 import { printAddr } from '#ceph/codec/type/entity-addr.ts'
 import { entityTypeName, printEntityName } from '#ceph/codec/type/entity-name.ts'
 import { healthStatusName } from '#ceph/codec/type/health.ts'
+import { MONCLAVE_VERSION_FIELD, NEWEST_RELEASE_FIELD } from '#ceph/codec/type/mon-metadata.ts'
 import { msOfUtime } from '#ceph/codec/type/utime.ts'
 import { monOfRank } from '#ceph/map/mon-map/rank.ts'
+import { ownMetadata } from '#monitor/core/release.ts'
 import type { MonitorState } from '#monitor/core/state.ts'
 import { isAway } from '#monitor/detection/peer/access.ts'
 import { whyPreVoteIsOff } from '#monitor/detection/peer/support.ts'
@@ -16,11 +18,11 @@ import { claimToShow } from '#service/message/sender.ts'
 import { pageKeyOf, passOf, peerPageUrl } from './access.ts'
 import { buildClusterView } from './cluster-view.ts'
 import type { History } from './history.ts'
-import { medianCommitMs, mergeElections, mergeProposals } from './merge-reports.ts'
 import { adviceFor, hasLostQuorum } from './outage.ts'
 import type { LinkState, MonitorView, View } from './page-data.ts'
 import type { PeerReply } from './peer-poller.ts'
 import { peerReportOf, type PeerReport } from './peer-report.ts'
+import { medianCommitMs, mergeProposals } from './proposals.ts'
 
 /** The maximum number of sessions that are listed; the rest are only counted. */
 const SESSIONS_SHOWN_MAX = 100
@@ -54,7 +56,7 @@ export const buildView = (input: ViewInput): View => {
   const { config, monmap, phase } = state
   const ownReport = peerReportOf(state, history)
   const reports = new Map([[config.name, ownReport], ...currentReports(input)])
-  // Unreachable peers are included here: the history that they reported remains valid.
+  // Unreachable peers are included here: the proposals that they reported remain valid.
   const allReports = [ownReport, ...[...replies.values()].flatMap(({ report }) => report ?? [])]
   const isMember = ownReport.quorum.members.length > 0 && !hasLostQuorum(state)
   const quorum = newestQuorum(
@@ -63,18 +65,19 @@ export const buildView = (input: ViewInput): View => {
     config.name,
   )
   const isCurrent = quorum.members.includes(config.name)
-  // While the monitor has not left its quorum yet, the outage has just begun.
-  const leftAtMs = state.quorum.ranks.length > 0 ? clocks.now : (history.leftQuorumAtMs ?? config.startedMs)
+  const { gaps } = history
+  const sinceMs = gaps.lastHeard?.now ?? config.startedMs
   return {
-    self: { name: config.name, phase, startedMs: config.startedMs },
+    self: {
+      name: config.name,
+      phase,
+      startedMs: config.startedMs,
+      version: config.metadata.get(MONCLAVE_VERSION_FIELD) ?? '',
+    },
     nowMs: clocks.now,
     fsid: config.fsid,
     cluster: buildClusterView(state.services),
-    quorum: {
-      epoch: quorum.epoch,
-      sinceMs: quorum.sinceMs,
-      leader: quorum.members.length === 0 ? null : quorum.leader,
-    },
+    quorum: { leader: quorum.members.length === 0 ? null : quorum.leader },
     monitors: monmap.ranks.map((name, rank) => monitorView(input, rank, quorum, reports.get(name))),
     links: monmap.ranks.flatMap((a, i) =>
       monmap.ranks.slice(i + 1).map((b, j) => ({
@@ -84,17 +87,20 @@ export const buildView = (input: ViewInput): View => {
     ),
     preVoteOff: whyPreVoteIsOff(state) ?? null,
     lastCommitted: Math.max(...allReports.map(({ committed }) => committed)),
-    outage: isCurrent ? null : { sinceMs: leftAtMs, advice: adviceFor(state, quorum.members) },
+    outage: isCurrent ? null : { sinceMs, advice: adviceFor(state, quorum.members) },
     health:
-      health === undefined || !isCurrent || history.isWaking(state, clocks.awakeMs)
+      health === undefined || !isCurrent || isRecovering(state) || gaps.isWaking(clocks.awakeMs)
         ? null
         : healthView(health),
-    elections: mergeElections(allReports.map(({ elections }) => elections)),
+    gaps: gaps.list.toReversed(),
     proposals: mergeProposals(allReports.map(({ proposals }) => proposals)),
-    lines: history.lines.toReversed(),
+    lines: history.lines.toSorted((a, b) => a.atMs - b.atMs).reverse(),
     sessions: sessionsView(state),
   }
 }
+
+/** Whether a new quorum may still have commits that this monitor lacks. */
+export const isRecovering = ({ paxos }: MonitorState): boolean => /recovering|previous/.test(paxos.mode)
 
 /** The reports of the peers that currently reply. */
 const currentReports = ({ state, replies, clocks }: ViewInput): readonly (readonly [string, PeerReport])[] =>
@@ -126,6 +132,12 @@ const addressOf = ({ monmap }: MonitorState, rank: number): string => {
   return address === undefined ? '' : printAddr(address).replace(/^v[12]:|\/\d+$/g, '')
 }
 
+const programOf = (metadata: ReadonlyMap<string, string> | undefined): string => {
+  if (metadata === undefined) return ''
+  if (!metadata.has(NEWEST_RELEASE_FIELD)) return 'Ceph’s monitor'
+  return `Monclave ${metadata.get(MONCLAVE_VERSION_FIELD)?.replace(/\+.*/, '') ?? '0.8.0 or older'}`
+}
+
 const monitorView = (
   { state, replies, clocks, token = '' }: ViewInput,
   rank: number,
@@ -134,7 +146,7 @@ const monitorView = (
 ): MonitorView => {
   const { monmap, services, peers, timecheck } = state
   const name = monmap.ranks[rank] ?? ''
-  const metadata = services.monmap.metadata.get(rank)
+  const metadata = rank === state.rank ? ownMetadata(state) : services.monmap.metadata.get(rank)
   const address = addressOf(state, rank)
   const { page = '', pageNonce } = replies.get(name)?.report ?? {}
   const pass = pageNonce && passOf(pageKeyOf(token, monmap.fsid, name), pageNonce)
@@ -145,6 +157,7 @@ const monitorView = (
     pageUrl: peerPageUrl(page, address, addressOf(state, state.rank), pass) ?? null,
     host: metadata?.get('hostname') ?? '',
     version: report?.version ?? metadata?.get('ceph_version_short') ?? '',
+    program: programOf(metadata),
     role: !members.includes(name) ? 'outside' : name === leader ? 'leader' : 'peon',
     phase: report?.phase ?? '',
     isAway: isAway(peers, name) || replies.get(name)?.isSilent === true,

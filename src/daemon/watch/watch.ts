@@ -2,8 +2,8 @@
  * Serves metrics for Prometheus and the status page over HTTP. It observes the monitor's steps
  * and never takes part in one.
  *
- * Limits: the event stream is updated every VIEW_MS, and also SOON_MS after a commit or a change of quorum or peer reachability.
- *         Without readers, no event is built, and peers are polled only once after each election.
+ * Limits: the event stream is updated every second, and also SOON_MS after a change of quorum or peer reachability.
+ *         Without readers, no event is built, and no peer is polled.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
@@ -25,10 +25,10 @@ import { buildOsdTree } from './osd-tree.ts'
 import { readPage } from './page.ts'
 import type { PeerPoller } from './peer-poller.ts'
 import type { Proposal } from './peer-report.ts'
+import { RUNNING_NOTE_MS } from './quorum-gaps.ts'
 import { TrafficCounts, type Direction } from './traffic.ts'
-import { buildView, type Clocks } from './view.ts'
+import { buildView, isRecovering, type Clocks } from './view.ts'
 
-const VIEW_MS = 1000
 /** The delay before an update is published, which is usually long enough for the peers to reply. */
 const SOON_MS = 50
 
@@ -68,7 +68,6 @@ export class Watch {
   private osds: OsdTreeEvent | undefined
   /** The OSD tree that was last sent to the readers. */
   private sentOsds: OsdTreeEvent | undefined
-  private hasNewQuorum = false
   private readonly pollTimer: NodeJS.Timeout
   private publishTimer: NodeJS.Timeout | undefined
 
@@ -87,10 +86,9 @@ export class Watch {
       longSteps,
     })
     this.pollTimer = setInterval(() => {
-      if (this.hasNewQuorum) poller.poll()
-      this.hasNewQuorum = false
+      poller.history.gaps.noteRunning(state(), clocks())
       this.pollPeers()
-    }, VIEW_MS)
+    }, RUNNING_NOTE_MS)
   }
 
   /** Starts the HTTP server. Errors: a message for the operator. */
@@ -152,14 +150,13 @@ export class Watch {
   /** Called after each step, with the proposal that was committed in it, if any. */
   onStep({ before, after }: Step, proposal: Proposal | undefined): void {
     if (proposal !== undefined) this.metrics.observe(proposal)
-    this.hasNewQuorum ||= before.quorum !== after.quorum && after.quorum.ranks.length > 0
     const hasAwayChanged = (name: string): boolean => isAway(before.peers, name) !== isAway(after.peers, name)
     if (
       before.quorum !== after.quorum ||
+      isRecovering(before) !== isRecovering(after) ||
       (before.peers.links !== after.peers.links && after.monmap.ranks.some(hasAwayChanged))
     )
       this.pollPeers()
-    else if (before.paxos.stored.lastCommitted !== after.paxos.stored.lastCommitted) this.publishSoon()
   }
 
   count(direction: Direction, type: string, raw: RawMessage): void {
@@ -179,17 +176,9 @@ export class Watch {
 
   /** Polls the peers, and soon afterwards publishes the result to the readers. */
   private pollPeers(): void {
-    if (!this.hasReaders) return
+    if (this.server === undefined || this.server.readerCount() === 0) return
     this.options.poller.poll()
-    this.publishSoon()
-  }
-
-  private get hasReaders(): boolean {
-    return this.server !== undefined && this.server.readerCount() > 0
-  }
-
-  private publishSoon(): void {
-    if (this.hasReaders) this.publishTimer ??= setTimeout(() => this.publishOrWarn(), SOON_MS)
+    this.publishTimer ??= setTimeout(() => this.publishOrWarn(), SOON_MS)
   }
 
   /** A bug in the page must not end the monitor. */

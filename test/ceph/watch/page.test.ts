@@ -4,6 +4,7 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Browser, Page } from 'playwright-core'
+import { MONCLAVE_VERSION } from '#io/version.ts'
 import { portProblem } from '#toolkit/launch/process/monitor-process.ts'
 import { haveBrowser, startBrowser } from '#tools/harness/real/browser.ts'
 import { Links, linkSettings } from '#tools/harness/real/links.ts'
@@ -87,6 +88,9 @@ describe('the status page of a monitor', () => {
     await proposal.getByRole('img', { name: /disk \d.*, peers \d/ }).waitFor({ timeout: CHANGE_MS_MAX })
     const rows = await page.locator('#monitors tr').allInnerTexts()
     for (const row of rows) assert.match(row, /\d ms/)
+    for (const row of rows) assert.ok(row.includes(`Monclave ${MONCLAVE_VERSION.split('+')[0]}\n`), row)
+    const counts: unknown = JSON.parse(cluster!.ok(['mon', 'count-metadata', 'monclave_version']))
+    assert.deepEqual(counts, { [MONCLAVE_VERSION]: 3 })
     assert.deepEqual(await barriers(page), [])
     await page.close()
   })
@@ -122,7 +126,7 @@ describe('the status page of a monitor', () => {
     const picture = page.getByRole('img', { name: /^mon\.b leads.* Not connected: a and b; a and c$/ })
     await picture.waitFor({ timeout: CHANGE_MS_MAX })
     assert.equal(await picture.locator('.node.leader').count(), 1)
-    assert.match(await page.locator('#elections tr').first().innerText(), /mon\.b\s+mon\.b, mon\.c/)
+    assert.match(await page.locator('#gaps tr').first().innerText(), /mon\.b \(leader\), mon\.c/)
     assert.equal(await page.evaluate('document.body.dataset.loaded'), 'once')
     assert.deepEqual(errors, [])
   })
@@ -189,7 +193,7 @@ describe('the status pages on both sides of a partition', () => {
         .getByRole('alert')
         .getByRole('link', { name: `mon.c at 127.0.0.1:${PAGE_PORT + 2}` })
         .click()
-      await minority.getByText('Reported by Monclave’s mon.c').waitFor()
+      await minority.getByText('Reported by mon.c').waitFor()
     } finally {
       await browser.close()
       links.close()
@@ -280,6 +284,7 @@ describe('the status page of a monitor in a quorum with Ceph’s monitors', () =
       await page.goto(PAGE)
       await page.locator('h1', { hasText: 'mon.a leads, 3 of 3 in quorum' }).waitFor()
       await page.locator('#health', { hasText: 'HEALTH_' }).waitFor()
+      assert.equal(await page.locator('#monitors tr', { hasText: 'Ceph’s monitor' }).count(), 2)
       cluster.kill(['a', 'b'])
       await page.getByText('mon.c cannot reach mon.a, mon.b').waitFor()
       assert.match(await page.locator('header').innerText(), /^No quorum[^]*Health is unknown since/)

@@ -47,6 +47,24 @@ export const whenChanged = (id: string, value: unknown, draw: () => readonly Chi
 export const joined = (items: readonly (readonly Child[])[], separator: string): readonly Child[] =>
   items.flatMap((item, at) => (at === 0 ? item : [separator, ...item]))
 
+/** Longer words, such as some host names, need more room than a column has. */
+const UNBROKEN_CHARS_MAX = 24
+
+/** A cell that wraps between words, and within a word only if it is long. */
+export const wrapping = (tag: 'td' | 'th', text: string, attributes: Attributes = {}): HTMLElement =>
+  html(
+    tag,
+    attributes,
+    ...joined(
+      text
+        .split(' ')
+        .map((word) => [
+          html('span', { class: word.length > UNBROKEN_CHARS_MAX ? 'wraps' : 'unbroken' }, word),
+        ]),
+      ' ',
+    ),
+  )
+
 export const setText = (id: string, text: string): void => whenChanged(id, text, () => [text])
 
 export const row = (...cells: readonly Child[]): HTMLElement => html('tr', {}, ...cells)

@@ -1,5 +1,5 @@
 /** The top of the page: who leads, the health, what is broken, and what to do. Also marks the cards that may be outdated. */
-import type { MonitorView, OsdRow, OsdTree, View } from '../page-data.ts'
+import type { BucketRow, MonitorView, OsdRow, OsdTree, View } from '../page-data.ts'
 import { type Child, html, joined, setText, whenChanged } from './dom.ts'
 import { treeIdOf } from './osds.ts'
 import { duration, headline, timeOf } from './words.ts'
@@ -39,31 +39,40 @@ const setAdvice = (advice: readonly string[]): void =>
     ),
   )
 
-/** The OSDs in a state, each with the bucket that it is in. */
-const placesOf = (
-  tree: OsdTree | undefined,
-  state: OsdRow['state'],
-): readonly (readonly [string, string])[] => {
-  const buckets: string[] = []
+/** A row of the tree, and the words that follow its name. */
+type Place = readonly [name: string, words: string]
+
+/** The OSDs in a state, each with its bucket. A bucket whose OSDs are all down is named in their place, so that they hide no others. */
+const placesOf = ({ rows }: Pick<OsdTree, 'rows'>, state: OsdRow['state']): readonly Place[] => {
+  const buckets: BucketRow[] = []
   // By name, because an OSD may be in several buckets.
+  const seen = new Set<string>()
   const places = new Map<string, string>()
-  for (const one of tree?.rows ?? []) {
+  for (const one of rows) {
     buckets.length = one.depth
-    if (!('state' in one)) buckets.push(one.name)
-    else if (one.state === state && !places.has(one.name)) places.set(one.name, buckets.at(-1) ?? '')
+    if (!('state' in one)) buckets.push(one)
+    else if (one.state === state && !seen.has(one.name)) {
+      seen.add(one.name)
+      const { osds = 0 } = buckets.find(({ counts }) => counts.up === 0)?.counts ?? {}
+      // The host, rather than a rack or root that has only this host.
+      const whole = buckets.findLast(({ counts }) => counts.osds === osds)
+      const parent = buckets.at(-1)
+      if (state === 'down' && osds > 1 && whole !== undefined) places.set(whole.name, ` (all ${osds} OSDs)`)
+      else places.set(one.name, parent === undefined ? '' : ` on ${parent.name}`)
+    }
   }
   return [...places]
 }
 
-const drawPlaces = (title: string, places: ReturnType<typeof placesOf>): readonly (readonly Child[])[] => {
+const drawPlaces = (title: string, places: readonly Place[]): readonly (readonly Child[])[] => {
   const links = places
     .slice(0, NAMES_SHOWN_MAX)
-    .map(([name, bucket]) => [html('a', { href: `#${treeIdOf(name)}` }, name), bucket && ` on ${bucket}`])
+    .map(([name, words]) => [html('a', { href: `#${treeIdOf(name)}` }, name), words])
   const more = places.length > NAMES_SHOWN_MAX ? ` and ${places.length - NAMES_SHOWN_MAX} more` : ''
   return places.length === 0 ? [] : [[`${title}: `, ...joined(links, ', '), more]]
 }
 
-const showBroken = (monitors: View['monitors'], tree: OsdTree | undefined): void => {
+const showBroken = (monitors: View['monitors'], tree: Pick<OsdTree, 'rows'> = { rows: [] }): void => {
   const outside = monitors.filter(({ role }) => role === 'outside').map(({ name }) => `mon.${name}`)
   const [down, destroyed] = [placesOf(tree, 'down'), placesOf(tree, 'destroyed')]
   whenChanged('broken', [outside, down, destroyed], () =>
@@ -81,8 +90,10 @@ const showBroken = (monitors: View['monitors'], tree: OsdTree | undefined): void
 const muteWords = ({ code, text, untilMs }: NonNullable<View['health']>['muted'][number]): string =>
   `${code}${untilMs === null ? '' : ` until ${timeOf(untilMs)}`}${text && `: ${text}`}`
 
-const pageLink = ({ name, pageUrl }: MonitorView): readonly (readonly Child[])[] =>
-  pageUrl === null ? [] : [[html('a', { href: pageUrl }, `mon.${name} at ${new URL(pageUrl).host}`)]]
+const pageLink = ({ name, pageUrl, isAway }: MonitorView): readonly (readonly Child[])[] =>
+  pageUrl === null || isAway
+    ? []
+    : [[html('a', { href: pageUrl, class: 'unbroken' }, `mon.${name} at ${new URL(pageUrl).host}`)]]
 
 export const showHeader = (view: View, tree: OsdTree | undefined): void => {
   const { self, nowMs, fsid, health, outage } = view
@@ -101,7 +112,7 @@ export const showHeader = (view: View, tree: OsdTree | undefined): void => {
   setAdvice(outage?.advice ?? [])
   setText(
     'teller',
-    `Reported by Monclave’s mon.${self.name} (${self.phase}, started ${duration(nowMs - self.startedMs)} ago), which asks the others. Cluster ${fsid}.`,
+    `Reported by mon.${self.name} (Monclave ${self.version}, ${self.phase}, started ${duration(nowMs - self.startedMs)} ago). Cluster ${fsid}.`,
   )
   markOld('.replicated', outage?.sinceMs)
 }
@@ -116,7 +127,7 @@ export const showLost = (last: View | undefined, problem: string): void => {
   whenChanged('lost', [who, problem, last?.monitors], () => [
     `${who} ${problem}. Try “ceph status”${others.length === 0 ? '' : ', or the page of '}`,
     ...joined(others, ' or '),
-    '.',
+    '. For a cluster of “monclave run”, “monclave status” prints the current addresses.',
   ])
   showBanner(true)
   setAdvice([])

@@ -9,9 +9,11 @@ import { showOsds } from './osds.ts'
 import { showPicture } from './picture.ts'
 import { showTables } from './tables.ts'
 
-/** The monitor sends a view every second. A hung process or a cut link causes no error, only silence. */
+/** A view is outdated at this age. The monitor sends one every second; a hung process or a cut link causes no error, only silence. */
 const SILENCE_MS = 4000
 const RETRY_MS = 2000
+/** Events are read for this long, and only the newest is drawn. */
+const GATHER_MS = 50
 /** An ordinary election ends within this time, and is not shown as an outage. */
 const ELECTION_MS = 1000
 /** Empty if the monitor has no token; see ../access.ts. */
@@ -19,6 +21,7 @@ const KEY = document.body.dataset['key'] ?? ''
 /** A browser would add the token that was entered as a password. */
 const CREDENTIALS = KEY === '' ? 'same-origin' : 'omit'
 const SILENT = 'does not reply'
+const LATE = 'is not shown: its updates arrive too late'
 const REFUSALS: Readonly<Record<number, string>> = {
   401: 'refuses this page’s token: open the page again with the current one',
   503: 'has too many readers',
@@ -28,7 +31,7 @@ let last: View | undefined
 let tree: OsdTree | undefined
 let connection: AbortController | undefined
 let timer: number | undefined
-/** Whether the page shows a working quorum. */
+/** Whether the page shows a working quorum, with its health. */
 let showsQuorum = false
 let outageTimer: number | undefined
 
@@ -54,28 +57,28 @@ const retryLater = (problem: string): void => {
   timer = setTimeout(connect, RETRY_MS)
 }
 
-const expectView = (): void => {
+const expectView = (ageMs = 0): void => {
   clearTimeout(timer)
   timer = setTimeout(() => {
     lose(SILENT)
     // A monitor that is only slow may still use this connection.
     timer = setTimeout(connect, SILENCE_MS)
-  }, SILENCE_MS)
+  }, SILENCE_MS - ageMs)
 }
 
 const draw = (view: View): void => {
   stopShowingQuorum()
-  showsQuorum = view.outage === null
+  showsQuorum = view.health !== null
   showHeader(view, tree)
   setText('pre-vote', view.preVoteOff === null ? '' : `The pre-vote is off: ${view.preVoteOff}.`)
   showPicture(view)
   showTables(view)
 }
 
-const show = (view: View): void => {
+const show = (view: View, ageMs: number): void => {
   last = view
-  expectView()
-  if (view.outage === null || !showsQuorum) draw(view)
+  expectView(ageMs)
+  if (view.health !== null || !showsQuorum) draw(view)
   else outageTimer ??= setTimeout(() => draw(last ?? view), ELECTION_MS)
 }
 
@@ -92,11 +95,34 @@ const renewPass = async (signal: AbortSignal | null): Promise<string> => {
   return query
 }
 
-const onEvent = (event: string): void => {
-  // The monitor that has served this script writes the events, from the same types.
-  const data: unknown = JSON.parse(event.slice(event.indexOf('{')))
-  if (event.startsWith('event: osds')) showOsds((tree = data as OsdTree))
-  else show(data as View)
+/** The newest events that have arrived and are not drawn yet, as JSON. */
+interface Undrawn {
+  osds?: string
+  view?: string
+}
+
+/** Returns a function that draws the events of one connection. */
+const drawerOf = (): ((events: Undrawn) => void) => {
+  /** How far the browser's clock is ahead of the monitor's, as the quickest view has shown. */
+  let offsetMs = Infinity
+  return (events) => {
+    // The monitor that has served this script writes the events, from the same types.
+    if (events.osds !== undefined) tree = JSON.parse(events.osds) as OsdTree
+    const view = events.view === undefined ? undefined : (JSON.parse(events.view) as View)
+    if (view !== undefined) {
+      // eslint-disable-next-line no-restricted-properties -- The page runs in a browser, not in a monitor.
+      const delayMs = Date.now() - view.nowMs
+      offsetMs = Math.min(offsetMs, delayMs)
+      if (delayMs - offsetMs < SILENCE_MS) show(view, delayMs - offsetMs)
+      else {
+        // A new connection has no backlog.
+        lose(LATE)
+        connect()
+      }
+    }
+    // After the view, whose cards move the row to which the tree may scroll.
+    if (events.osds !== undefined && tree !== undefined) showOsds(tree)
+  }
 }
 
 /** Returns why the stream has ended. An `EventSource` could not omit the password, and does not tell the status with which it was refused. */
@@ -107,17 +133,24 @@ const readEvents = async (signal: AbortSignal): Promise<string> => {
   })
   if (!ok || body === null) return REFUSALS[status] ?? SILENT
   const reader = body.pipeThrough(new TextDecoderStream()).getReader()
+  const drawEvents = drawerOf()
+  let undrawn: Undrawn | undefined
+  const drawNewest = (): void => {
+    const events = undrawn
+    undrawn = undefined
+    if (events !== undefined && !signal.aborted) drawEvents(events)
+  }
   let rest = ''
   for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
     const events = (rest + chunk.value).split('\n\n')
     rest = events.pop() ?? ''
-    for (const event of events)
-      try {
-        onEvent(event)
-      } catch (error) {
-        // An error of the page must not look like a silent monitor.
-        reportError(error)
+    for (const event of events) {
+      if (undrawn === undefined) setTimeout(drawNewest, GATHER_MS)
+      undrawn = {
+        ...undrawn,
+        [event.startsWith('event: osds') ? 'osds' : 'view']: event.slice(event.indexOf('{')),
       }
+    }
   }
   return SILENT
 }

@@ -57,6 +57,19 @@ const drawTree = ({ rows }: OsdTree): readonly Node[] => {
   return [...top.children]
 }
 
+/** The row that the page's address names, once it has been brought into view. */
+let revealedId: string | undefined
+
+/** Outlines the row that the page's address names. `:target` would not: it misses rows that are drawn later, or drawn again. */
+const markLinked = (): void => {
+  document.querySelector('.linked')?.classList.remove('linked')
+  const linked = [...document.querySelectorAll('#osds li')].find(({ id }) => `#${id}` === location.hash)
+  linked?.classList.add('linked')
+  if (linked?.id !== revealedId) linked?.scrollIntoView()
+  revealedId = linked?.id
+}
+addEventListener('hashchange', markLinked)
+
 export const showOsds = (tree: OsdTree): void => {
   const { counts, hiddenCount } = tree
   setText(
@@ -65,6 +78,7 @@ export const showOsds = (tree: OsdTree): void => {
   )
   const focused = document.activeElement?.id ?? ''
   whenChanged('osds', tree, () => drawTree(tree))
+  markLinked()
   if (focused.startsWith('bucket-')) document.getElementById(focused)?.focus({ preventScroll: true })
   whenChanged('osd-summary', counts, () => [
     row(cell('OSDs'), cell(countWords(counts), counts.up < counts.osds ? 'bad' : ''), cell('')),

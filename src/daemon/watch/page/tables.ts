@@ -1,7 +1,7 @@
 /** Fills the tables of the page. */
-import type { View } from '../page-data.ts'
-import type { Election, Proposal } from '../timeline.ts'
-import { cell, html, row, setRows, setText, svg } from './dom.ts'
+import type { QuorumGap, View } from '../page-data.ts'
+import type { Proposal } from '../timeline.ts'
+import { cell, html, row, setRows, setText, svg, wrapping } from './dom.ts'
 import { duration, roleWords, size, timeOf } from './words.ts'
 
 const LEVEL_CLASS: Readonly<Record<string, string>> = { '[WRN]': 'warn', '[ERR]': 'bad' }
@@ -43,15 +43,15 @@ const showMonitors = ({ monitors, self }: View): void =>
     monitors.map((one) => ({ ...one, leaseMs: Math.sign(one.leaseMs) })),
     (one) =>
       row(
-        html('th', { scope: 'row', class: 'wraps' }, `mon.${one.name}`),
+        wrapping('th', `mon.${one.name}`, { scope: 'row' }),
         cell(roleWords(one), one.role === 'outside' || one.isAway ? 'bad' : ''),
+        wrapping('td', one.address + (one.host && ` on\u00a0${one.host}`)),
         html(
           'td',
-          { class: 'wraps' },
-          html('span', { class: 'address' }, one.address),
-          one.host && ` on\u00a0${one.host}`,
+          { class: 'wide' },
+          one.program,
+          html('div', { class: 'quiet' }, one.version && `Ceph\u00a0${one.version}`),
         ),
-        cell(one.version, 'wide'),
         cell(one.leaseMs > 0 ? 'held' : one.name === self.name ? 'none' : '–', 'number wide'),
         cell(duration(one.commitMs), 'number wide'),
         cell(one.skewMs === null ? '–' : duration(Math.abs(one.skewMs)), 'number wide'),
@@ -60,26 +60,28 @@ const showMonitors = ({ monitors, self }: View): void =>
     7,
   )
 
-const drawElection = (one: Election): HTMLElement =>
+const drawGap = ({ lastHeard, againMs, leader, members, why }: QuorumGap): HTMLElement =>
   row(
-    cell(timeOf(one.atMs - one.tookMs), 'time'),
-    cell(`mon.${one.leader}`, 'wraps'),
-    cell(one.members.map((name) => `mon.${name}`).join(', '), 'wide wraps'),
-    cell(one.why, 'wraps'),
-    html(
-      'td',
-      { class: 'number' },
-      duration(one.tookMs),
-      one.isSinceStart === true ? html('div', { class: 'quiet' }, 'or longer') : '',
-    ),
+    cell(lastHeard === null ? '–' : timeOf(lastHeard.atMs), 'time'),
+    cell(timeOf(againMs), 'time wide'),
+    cell(duration(lastHeard?.gapMs), 'number'),
+    wrapping('td', why),
+    wrapping('td', members.map((name) => `mon.${name}${name === leader ? ' (leader)' : ''}`).join(', '), {
+      class: 'wide',
+    }),
   )
+
+const showGaps = ({ gaps, self }: View): void => {
+  setText('gaps-title', `When mon.${self.name} was without its quorum`)
+  setRows('gaps', gaps, drawGap, 'It has been in no quorum since it started', 5)
+}
 
 const showCluster = ({ daemons, hasMoreDaemons, pools, poolCount }: View['cluster']): void => {
   setText('daemons-title', hasMoreDaemons ? `Daemons (first ${daemons.length})` : 'Daemons')
   setRows(
     'daemons',
     daemons,
-    (one) => row(cell(one.name), cell(one.state), cell(one.address)),
+    (one) => row(cell(one.name), cell(one.state), wrapping('td', one.address)),
     'No manager, metadata server or gateway',
     3,
   )
@@ -104,11 +106,11 @@ const showCluster = ({ daemons, hasMoreDaemons, pools, poolCount }: View['cluste
 }
 
 export const showTables = (view: View): void => {
-  const { cluster, elections, lines, sessions } = view
+  const { cluster, lines, sessions } = view
   showCluster(cluster)
   showMonitors(view)
   showProposals(view)
-  setRows('elections', elections, drawElection, 'None since this monitor started', 5)
+  showGaps(view)
   setRows(
     'lines',
     lines,

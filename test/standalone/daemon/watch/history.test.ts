@@ -1,26 +1,10 @@
 import assert from 'node:assert/strict'
 import type { Message } from '#ceph/message/message.ts'
-import { History } from '#daemon/watch/history.ts'
-import { mergeElections } from '#daemon/watch/merge-reports.ts'
-import { parsePeerReport, peerReportOf } from '#daemon/watch/peer-report.ts'
+import type { LogLine } from '#daemon/watch/page-data.ts'
+import { parsePeerReport, peerReportOf, printPeerReport } from '#daemon/watch/peer-report.ts'
 import { WatchedQuorum } from './watched-quorum.ts'
 
 describe('the history of a monitor', () => {
-  it('names the leader of each election and the reason for the election', () => {
-    const quorum = new WatchedQuorum()
-    const first = quorum.history(1).elections.at(-1)
-    assert.deepEqual([first?.leader, first?.members], ['a', ['a', 'b', 'c']])
-    quorum.crash(0)
-    quorum.until(() => quorum.isQuorum(1, 2))
-    for (const index of [1, 2]) {
-      const last = quorum.history(index).elections.at(-1)
-      assert.deepEqual([last?.leader, last?.members], ['b', ['b', 'c']])
-      assert.match(last?.why ?? '', /^mon\.(a refuses connections|[bc] called an election)$/)
-      assert.ok((last?.tookMs ?? 0) > 0)
-    }
-    assert.equal(quorum.history(2).elections[0]?.why, 'mon.c has started')
-  })
-
   it('has the duration of each proposal, and its wait times only on the leader', () => {
     const quorum = new WatchedQuorum()
     const { code } = quorum.ask(0, { prefix: 'config-key set', key: 'a', val: 'b' })
@@ -98,13 +82,12 @@ describe('the view of a monitor', () => {
     quorum.wait(1000)
     assert.equal(quorum.view(2).proposals[0]?.diskMs, undefined)
     quorum.poller(2).poll()
-    const { proposals, elections, monitors } = quorum.view(2)
+    const { proposals, monitors } = quorum.view(2)
     assert.ok((proposals[0]?.diskMs ?? 0) > 0)
     assert.deepEqual(
       proposals.map(({ version }) => version),
       proposals.map((_, i) => (proposals[0]?.version ?? 0) - i),
     )
-    assert.equal(elections.length, quorum.history(2).elections.length)
     for (const { name, commitMs, phase } of monitors)
       assert.ok((commitMs ?? 0) > 0 && phase === (name === 'a' ? 'leader' : 'peon'), name)
     quorum.crash(0)
@@ -114,7 +97,6 @@ describe('the view of a monitor', () => {
       quorum.view(2).links.map(({ reach }) => reach),
       ['down', 'down', 'up'],
     )
-    assert.match(quorum.view(2).elections[0]?.why ?? '', /^mon\.a refuses connections$/)
   })
 
   it('shows the quorum of the other monitors on a monitor outside it', () => {
@@ -144,80 +126,8 @@ describe('the view of a monitor', () => {
     quorum.wait(60_000)
     const { health, outage, quorum: seen } = quorum.view(2)
     assert.deepEqual([health, seen.leader], [null, null])
-    assert.ok(outage !== null && outage.sinceMs >= crashedMs && outage.sinceMs < crashedMs + 15_000)
+    assert.ok(outage !== null && outage.sinceMs <= crashedMs && outage.sinceMs > crashedMs - 3500)
     assert.match(outage.advice.join('\n'), /needs 2 of 3 monitors.* mon\.a, mon\.b\.\nStart 1 of them/)
-  })
-
-  it('gives an outage its whole length, although a restarted monitor has seen only its end', () => {
-    const election = { atMs: 0, epoch: 8, leader: 'a', members: ['a', 'c'], isHearsay: false }
-    const survivor = {
-      ...election,
-      why: 'mon.a refuses connections',
-      tookMs: 66_000,
-      isSinceStart: false,
-      leftEpoch: 6,
-    }
-    const restarted = {
-      ...election,
-      why: 'mon.a has started',
-      tookMs: 1500,
-      isSinceStart: true,
-      leftEpoch: undefined,
-    }
-    assert.deepEqual(mergeElections([[restarted], [survivor]]), [survivor])
-    assert.deepEqual(mergeElections([[survivor], [restarted]]), [survivor])
-    assert.deepEqual(mergeElections([[restarted]]), [restarted])
-  })
-
-  for (const [fault, hung] of [
-    ['both peons hang', [1, 2]],
-    ['one peon hangs after the other has crashed', [1]],
-  ] as const)
-    it(`gives an outage its whole length when ${fault}`, () => {
-      const quorum = new WatchedQuorum()
-      if (hung.length === 1) {
-        quorum.crash(2)
-        quorum.until(() => quorum.isQuorum(0, 1))
-        quorum.wait(1000)
-      }
-      for (const index of hung) quorum.stop(index)
-      quorum.wait(45_000)
-      for (const index of hung) quorum.resume(index)
-      quorum.until(() => quorum.isQuorum(0, ...hung))
-      quorum.wait(5000)
-      quorum.poller(1).poll()
-      const [longest] = quorum.view(1).elections.toSorted((a, b) => b.tookMs - a.tookMs)
-      assert.ok(
-        longest !== undefined && longest.tookMs > 38_000 && longest.tookMs < 50_000,
-        `${longest?.tookMs} ms`,
-      )
-      assert.match(longest.why, /^mon\.[bc] /)
-    })
-
-  it('counts no outage while one peon hangs', () => {
-    const quorum = new WatchedQuorum()
-    quorum.stop(2)
-    quorum.wait(45_000)
-    quorum.resume(2)
-    quorum.until(() => quorum.isQuorum(0, 1, 2))
-    quorum.wait(5000)
-    quorum.poller(2).poll()
-    const [rejoined] = quorum.view(2).elections
-    assert.ok(rejoined !== undefined && rejoined.members.length === 3 && rejoined.tookMs < 2000)
-  })
-
-  it('does not take the cause of an election from a monitor that has missed the quorum before', () => {
-    const election = { atMs: 0, epoch: 10, leader: 'a', members: ['a', 'b', 'c'], isSinceStart: false }
-    const returned = {
-      ...election,
-      why: 'mon.a is unresponsive',
-      isHearsay: false,
-      tookMs: 45_000,
-      leftEpoch: 6,
-    }
-    const member = { ...election, why: 'mon.c called an election', isHearsay: true, tookMs: 90, leftEpoch: 8 }
-    assert.deepEqual(mergeElections([[returned], [member]]), [member])
-    assert.deepEqual(mergeElections([[member], [returned]]), [member])
   })
 
   it('shows no health right after a hang, when the monitor cannot know yet that its quorum has ended', () => {
@@ -239,16 +149,31 @@ describe('the view of a monitor', () => {
       }
     })
 
-  it('keeps an outage that only a peer has seen, when that peer forgets it', () => {
-    const election = { atMs: 0, epoch: 8, leader: 'a', members: ['a', 'c'], isHearsay: false, why: '' }
-    const history = new History()
-    history.adopt([{ ...election, tookMs: 500, isSinceStart: true, leftEpoch: undefined }])
-    history.adopt([{ ...election, tookMs: 169_000, isSinceStart: false, leftEpoch: 6 }])
-    history.adopt([])
-    assert.deepEqual(
-      history.elections.map(({ tookMs }) => tookMs),
-      [169_000],
-    )
+  it('shows no health from before a restart, when the monitor has joined a quorum and not caught up yet', () => {
+    const quorum = new WatchedQuorum()
+    quorum.crash(2)
+    quorum.until(() => quorum.isQuorum(0, 1))
+    quorum.ask(0, { prefix: 'config-key set', key: 'a', val: 'b' })
+    const committed = (index: number): bigint => quorum.mon(index).state.paxos.stored.lastCommitted
+    const missed = committed(0)
+    quorum.start(2)
+    quorum.until(() => quorum.mon(2).state.quorum.ranks.length > 0)
+    assert.ok(committed(2) < missed)
+    quorum.until(() => quorum.view(2).health !== null)
+    assert.ok(committed(2) >= missed)
+  })
+
+  it('has the cluster log in the order of time, although monitors send their lines late', () => {
+    const quorum = new WatchedQuorum()
+    quorum.crash(0)
+    quorum.until(() => quorum.isQuorum(1, 2))
+    quorum.start(0)
+    quorum.wait(10_000)
+    const timesOf = (lines: readonly LogLine[]): number[] => lines.map(({ atMs }) => atMs)
+    const committed = timesOf(quorum.history(1).lines)
+    const sorted = committed.toSorted((a, b) => a - b)
+    assert.notDeepEqual(committed, sorted)
+    assert.deepEqual(timesOf(quorum.view(1).lines), sorted.toReversed())
   })
 
   it('has the lines that were logged while its monitor was down, or marks the gap', () => {
@@ -259,14 +184,10 @@ describe('the view of a monitor', () => {
       quorum.ask(0, { prefix: 'log', logtext: [`line ${i}`] })
       quorum.wait(2000)
     }
-    const knownCount = quorum.history(1).lines.length
     quorum.start(1)
     quorum.until(() => quorum.isQuorum(0, 1, 2))
     quorum.wait(5000)
-    const texts = quorum
-      .history(1)
-      .lines.slice(knownCount)
-      .map(({ text }) => text)
+    const texts = quorum.history(1).lines.map(({ text }) => text)
     assert.ok(
       texts.includes('line 0') || texts.some((text) => text.includes('missed lines')),
       texts.join('\n'),
@@ -309,6 +230,26 @@ describe('a poller', () => {
       assert.equal(parsePeerReport(Buffer.from(text)), undefined)
     const quorum = new WatchedQuorum()
     const word = peerReportOf(quorum.mon(0).state, quorum.history(0))
-    assert.deepEqual(parsePeerReport(Buffer.from(JSON.stringify(word)))?.elections, word.elections)
+    assert.deepEqual(parsePeerReport(printPeerReport(word))?.hears, word.hears)
+  })
+
+  it('reads the report of a monitor of 0.8.0, and sends all fields that such a monitor requires', () => {
+    const older = {
+      version: '16.2.15',
+      phase: 'leader',
+      quorum: { epoch: 4, sinceMs: 5, leader: 'a', members: ['a', 'b'] },
+      committed: 7,
+      hears: { b: true },
+      elections: [
+        { atMs: 5, epoch: 4, leader: 'a', members: ['a', 'b'], why: '', isHearsay: false, tookMs: 1 },
+      ],
+      proposals: [],
+    }
+    assert.equal(parsePeerReport(Buffer.from(JSON.stringify(older)))?.committed, 7)
+    const quorum = new WatchedQuorum()
+    const sent = printPeerReport(peerReportOf(quorum.mon(0).state, quorum.history(0)))
+    const { quorum: sentQuorum, ...rest } = JSON.parse(sent.toString()) as typeof older
+    assert.deepEqual(Object.keys({ quorum: sentQuorum, ...rest }).sort(), Object.keys(older).sort())
+    assert.deepEqual(Object.keys(sentQuorum).sort(), Object.keys(older.quorum).sort())
   })
 })

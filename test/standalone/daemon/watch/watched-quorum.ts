@@ -5,6 +5,7 @@ import type { Message } from '#ceph/message/message.ts'
 import type { History } from '#daemon/watch/history.ts'
 import { PeerPoller } from '#daemon/watch/peer-poller.ts'
 import type { Proposal } from '#daemon/watch/peer-report.ts'
+import { RUNNING_NOTE_MS } from '#daemon/watch/quorum-gaps.ts'
 import { buildView, type Clocks } from '#daemon/watch/view.ts'
 import type { MonitorState } from '#monitor/core/state.ts'
 import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
@@ -17,12 +18,11 @@ export class WatchedQuorum extends SimulatedQuorum {
   readonly proposals: readonly Proposal[][]
   /** Monitors that do not reply to the other pollers. */
   readonly mute = new Set<number>()
-  private readonly lookouts: readonly PeerPoller[]
+  private readonly lookouts: PeerPoller[] = []
 
   constructor(size = 3, options: Readonly<Record<string, string>> = {}) {
     super({ size, seed: 1, options })
     this.proposals = this.mons.map(() => [])
-    this.lookouts = this.mons.map(({ index }) => this.lookoutOf(index))
     this.onStep = ({ index, state }, before, unstamped) => {
       const event = { ...unstamped, ...stampAt(this.now) }
       const done = { before, after: state, event, endedAwakeMs: this.now + STEP_MS }
@@ -32,6 +32,18 @@ export class WatchedQuorum extends SimulatedQuorum {
     this.startAll()
     this.until(() => this.isQuorum(...this.mons.keys()))
     this.wait(10_000)
+  }
+
+  /** A new process has a new history, and the timer of its status page. */
+  override start(...[index, store]: Parameters<SimulatedQuorum['start']>): void {
+    const { history } = (this.lookouts[index] = this.lookoutOf(index))
+    super.start(index, store)
+    const mon = this.mon(index)
+    const note = (): void => {
+      history.gaps.noteRunning(mon.state, this.clocks)
+      this.afterInLife(mon, RUNNING_NOTE_MS, note)
+    }
+    note()
   }
 
   poller(index: number): PeerPoller {

@@ -18,9 +18,15 @@ const EPOCHS_KEPT = 200
 
 const NONE = -1
 
+/** TLC has only integers, and MonElection only compares the scores of one list with each other and with 0. So their order suffices. */
+const wholeScores = (scores: readonly number[]): readonly number[] =>
+  scores.every(Number.isInteger)
+    ? scores
+    : scores.map((score) => (score < 0 ? NONE : scores.filter((other) => other < score).length))
+
 const scoresText = (scores: unknown): Tla =>
-  items(scores)
-    .map((score, rank) => `(${rank} :> ${Number(score)})`)
+  wholeScores(items(scores).map(Number))
+    .map((score, rank) => `(${rank} :> ${score})`)
     .join(' @@ ') || '<<>>'
 
 const stateText = (state: Fields): Tla =>

@@ -8,14 +8,14 @@ import { outputProblem } from '#io/os/write-output.ts'
 import { listTraceFiles } from '#toolkit/cli/read-trace.ts'
 import { inputsBeside } from '#toolkit/cli/write-report.ts'
 import { tla2toolsJar } from '../tlc/fetch-tla2tools.ts'
-import type { Refusal } from '../trace/contradiction.ts'
 import { type Entry, isGap, isStep } from '../trace/entry.ts'
 import { judge } from '../trace/judge.ts'
+import { type Refusal, refusalByTlc, refusalsByHandlers } from '../trace/refusal.ts'
 import type { Counts } from '../trace/translate.ts'
 import { CLOCK_ERROR_MS, countsText, countText, EXIT, progressReporter } from './check-result.ts'
 import { type Clock, msOf } from './clocks.ts'
 import { catchReadError } from './read-lines.ts'
-import { replayTraces } from './replay-traces.ts'
+import { replayTraces, type Stop } from './replay-traces.ts'
 import { RESTART, TraceReader } from './trace-reader.ts'
 import {
   commonPeriod,
@@ -119,6 +119,9 @@ const printCounts = (survey: Survey, counts: Counts, print: Print): void => {
       )
 }
 
+const stepCountOf = (monitors: readonly MonitorSurvey[]): number =>
+  monitors.reduce((sum, { stepCount }) => sum + stepCount, 0)
+
 const checkWithTlc = async (
   directory: string,
   survey: Survey,
@@ -132,7 +135,7 @@ const checkWithTlc = async (
     print(
       `clocks: ${clockOf === undefined ? 'one machine' : readers.map(({ name }) => clockText(name, clockOf(name))).join(', ')}`,
     )
-  const total = monitors.reduce((sum, { stepCount }) => sum + stepCount, 0)
+  const total = stepCountOf(monitors)
   const page = new VerdictPage()
   const title = basename(resolve(directory))
   const { verdict, text, line, counts } = await judge(
@@ -140,9 +143,9 @@ const checkWithTlc = async (
     { onWindow: ({ steps }) => print(`TLC: ${countText(steps)} of ${countText(total)} steps`) },
   )
   if (line !== undefined) {
-    const refusal = page.explainJudgement(line, text)
+    const refusal = refusalByTlc(line, text, page.perNode, page.originOf)
     print(refusal.reason)
-    print(page.writeFailure(refusal, title, out))
+    print(page.writeFailure({ by: 'tlc', refusals: [refusal], stepCount: total }, title, out))
   } else if (verdict !== 'conforms' && out !== undefined)
     print(page.write({ by: 'tlc', verdict, text }, title, out))
   if (verdict !== 'conforms') {
@@ -168,6 +171,29 @@ const checkWithTlc = async (
 /** A page keeps only the last entries of each monitor, which must include the refused one. */
 const ENTRIES_AFTER_REFUSAL = 5000
 
+/** Reads each trace into `page` until shortly after its stop, and returns the entries at which the replay has stopped. */
+const readUpTo = async (
+  stops: readonly Stop[],
+  monitors: readonly MonitorSurvey[],
+  page: VerdictPage,
+): Promise<readonly Refusal[]> => {
+  const found: Refusal[] = []
+  for (const { reader } of monitors) {
+    const stop = stops.find(({ node }) => node === reader.name)
+    let leftCount = Infinity
+    for await (const entry of reader.entries(false)) {
+      const origin = reader.origins.get(entry)
+      page.add(entry, origin)
+      if (stop !== undefined && origin === stop.origin) {
+        found.push({ at: entry, reason: stop.reason })
+        leftCount = ENTRIES_AFTER_REFUSAL
+      }
+      if (leftCount-- === 0) break
+    }
+  }
+  return found
+}
+
 const checkWithHandlers = async (
   directory: string,
   { monitors }: Survey,
@@ -180,32 +206,22 @@ const checkWithHandlers = async (
     if (!/ so far$| of CPU time/.test(text)) lines.push(text)
   }
   const { code, verdict: text, stops } = await replayTraces(monitors, record)
-  if (code === EXIT.violates || out !== undefined) {
-    const page = new VerdictPage()
-    const refusals: Refusal[] = []
-    for (const { reader } of monitors) {
-      const stop = stops.find(({ node }) => node === reader.name)
-      let leftCount = Infinity
-      for await (const entry of reader.entries(false)) {
-        const origin = reader.origins.get(entry)
-        page.add(entry, origin)
-        if (stop !== undefined && origin === stop.origin) {
-          refusals[stops.indexOf(stop)] = { at: entry, reason: stop.reason }
-          leftCount = ENTRIES_AFTER_REFUSAL
-        }
-        if (leftCount-- === 0) break
-      }
+  const page = new VerdictPage()
+  const title = basename(resolve(directory))
+  if (code === EXIT.violates) {
+    const refusals = refusalsByHandlers(await readUpTo(stops, monitors, page), page.perNode, page.originOf)
+    if (refusals.length > 1) print(`The check cannot tell which of these ${refusals.length} lines is wrong:`)
+    const reasons = refusals.map(({ reason }) => reason.split('\n'))
+    for (const line of new Set([...reasons.map(([first = '']) => first), ...reasons.flat()])) print(line)
+    print(page.writeFailure({ by: 'handlers', refusals, stepCount: stepCountOf(monitors) }, title, out))
+  } else {
+    for (const { origin, node, action, reason } of stops)
+      record(`${origin ?? 'a line'}: mon.${node}, ${action}: ${reason}`)
+    if (out !== undefined) {
+      await readUpTo(stops, monitors, page)
+      const verdict = code === EXIT.conforms ? 'conforms' : 'notChecked'
+      print(page.write({ by: 'handlers', verdict, text: [...lines, text].join('; ') }, title, out))
     }
-    const title = basename(resolve(directory))
-    const refusal =
-      code === EXIT.violates && refusals[0] !== undefined ? page.explain(refusals[0]) : undefined
-    for (const line of refusal?.reason.split('\n').slice(0, -1) ?? []) print(line)
-    const verdict = code === EXIT.conforms ? 'conforms' : code === EXIT.violates ? 'violates' : 'notChecked'
-    const link =
-      refusal === undefined
-        ? page.write({ by: 'handlers', verdict, text: [...lines, text].join('; ') }, title, out)
-        : page.writeFailure(refusal, title, out)
-    print(link)
   }
   print(text)
   return code

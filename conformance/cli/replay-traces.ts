@@ -9,6 +9,7 @@ import { trimsOf, type Trims } from '../graph/paxos/trims.ts'
 import type { Trim } from '../graph/paxos/value.ts'
 import { isStep } from '../trace/entry.ts'
 import { longWalk, type LongReport } from '../trace/long-walk.ts'
+import { lacksCause } from '../trace/refusal.ts'
 import { EXIT, progressReporter } from './check-result.ts'
 import type { MonitorSurvey } from './trace-survey.ts'
 
@@ -41,9 +42,6 @@ const collectTrims = async (monitors: readonly MonitorSurvey[]): Promise<Trims> 
   return trims
 }
 
-/** The reasons with which the adapters reject a line whose cause they have not seen. */
-const UNSEEN_CAUSE = /^no (such message|message of epoch|other monitor has)/
-
 const VERDICT = {
   conforms: [
     EXIT.conforms,
@@ -61,8 +59,9 @@ const resourceUsageText = (events: number): string => {
 }
 
 /** A line that the handlers do not allow. `origin` is its path and line number. */
-interface Stop {
+export interface Stop {
   readonly node: string
+  readonly action: string
   readonly origin: string | undefined
   readonly reason: string
 }
@@ -71,7 +70,7 @@ interface Replay {
   readonly code: number
   /** The last line of the output, which is not printed yet. */
   readonly verdict: string
-  /** The next line of each monitor that cannot go on, the most likely cause first. */
+  /** The next line of each monitor that cannot go on. */
   readonly stops: readonly Stop[]
 }
 
@@ -119,19 +118,14 @@ export const replayTraces = async (
     )
     if (verdict === 'conforms' && lineCount === 0) return notChecked(`the traces have no ${machine} events`)
     if (verdict === 'conforms') continue
-    // A line that lacks its cause may only be waiting for the one that is wrong.
-    const heads = rejected().toSorted(
-      (a, b) => Number(UNSEEN_CAUSE.test(a.reason)) - Number(UNSEEN_CAUSE.test(b.reason)),
-    )
-    const stops = heads.map(({ line, reason }, at) => {
-      const origin = monitors.find(({ reader }) => reader.name === line.node)?.reader.origins.get(line)
-      const text = `${origin === undefined ? '' : `${origin}: `}mon.${line.node}, event ${line.n} of its process, ${line.action}: ${reason}`
-      print(at === 0 ? text : `  also stopped: ${text}`)
-      return { node: line.node, origin, reason: text }
-    })
+    const stops = rejected().map(({ line, reason }) => ({
+      node: line.node,
+      action: line.action,
+      origin: monitors.find(({ reader }) => reader.name === line.node)?.reader.origins.get(line),
+      reason,
+    }))
     // A trace has ended, and the others wait for its messages: it may have been copied before them.
-    const hasEndedEarly =
-      heads.length < monitors.length && heads.every(({ reason }) => UNSEEN_CAUSE.test(reason))
+    const hasEndedEarly = stops.length < monitors.length && stops.every(lacksCause)
     const [code, text] = VERDICT[hasEndedEarly ? 'outOfModel' : verdict]
     return { code, verdict: text, stops }
   }

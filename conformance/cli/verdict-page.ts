@@ -6,13 +6,21 @@ import { pathToFileURL } from 'node:url'
 import * as E from 'fp-ts/lib/Either.js'
 import { writePage } from '#toolkit/cli/write-report.ts'
 import type { Check, Conclusion, Verdict } from '#toolkit/report/verdict.ts'
-import { explained, explainedJudgement, type Refusal } from '../trace/contradiction.ts'
 import { type Entry, isStep } from '../trace/entry.ts'
+import type { Refusal } from '../trace/refusal.ts'
+import { countText } from './check-result.ts'
 
 /** At least this many of each monitor, which is more than a window of TLC has. */
 const ENTRIES_KEPT = 12_000
 
 const temporaryPage = (): string => join(mkdtempSync(join(tmpdir(), 'monclave-report-')), 'report.html')
+
+interface Failure {
+  readonly by: Conclusion['by']
+  readonly refusals: readonly Refusal[]
+  /** That of the whole trace. */
+  readonly stepCount: number
+}
 
 export class VerdictPage {
   private isCut = false
@@ -37,32 +45,35 @@ export class VerdictPage {
     return E.isLeft(page) ? `no page: ${page.left}` : pathToFileURL(resolve(out)).href
   }
 
-  explain(refusal: Refusal): Refusal {
-    return explained(refusal, [...this.recent.values()].flat(), (entry) => this.origins.get(entry))
+  /** The entries of each monitor, in the order of their names. */
+  get perNode(): readonly (readonly Entry[])[] {
+    return [...this.recent.keys()].sort().map((name) => this.recent.get(name) ?? [])
   }
 
-  explainJudgement(line: Entry, text: string): Refusal {
-    return explainedJudgement(line, text, [...this.recent.values()].flat(), (entry) =>
-      this.origins.get(entry),
-    )
-  }
+  readonly originOf = (entry: Entry): string | undefined => this.origins.get(entry)
 
-  /** Returns the link, or why there is none. The page has only steps, so an effect is shown at the step before it. */
-  writeFailure({ at: failed, reason }: Refusal, title: string, out = temporaryPage()): string {
-    const { node } = failed
-    const own = this.recent.get(node) ?? []
-    const line = Math.max(0, own.slice(0, own.indexOf(failed) + 1).filter(isStep).length - 1)
-    const step = own.filter(isStep)[line]
-    if (step === undefined || !own.includes(failed)) return 'no page: no step is near this line'
-    const rejected = [{ node, line, reason, successors: [] }]
+  /** Returns the link to the first refusal, or why there is none. The page has only steps, so an effect is shown at the step before it. */
+  writeFailure({ by, refusals, stepCount }: Failure, title: string, out = temporaryPage()): string {
+    const marks = refusals.flatMap(({ at, reason }) => {
+      const own = this.recent.get(at.node) ?? []
+      const line = Math.max(0, own.slice(0, own.indexOf(at) + 1).filter(isStep).length - 1)
+      const step = own.filter(isStep)[line]
+      return step === undefined || !own.includes(at) ? [] : { step, line, reason }
+    })
+    const step = marks[0]?.step
+    if (step === undefined) return 'no page: no step is near this line'
     const check: Check = {
       machine: step.machine,
       verdict: 'violates',
       takenCount: 0,
       fieldCount: 0,
-      rejected,
+      rejected: marks.map(({ step: { node }, line, reason }) => ({ node, line, reason, successors: [] })),
     }
-    const page = this.writeSteps({ lines: {}, checks: [check] }, title, out)
+    const shownCount = this.perNode.flat().filter(isStep).length
+    const text = `This page shows only ${countText(shownCount)} of the trace’s ${countText(stepCount)} steps`
+    const conclusion =
+      shownCount < stepCount ? { conclusion: { by, verdict: 'violates', text } as const } : {}
+    const page = this.writeSteps({ lines: {}, checks: [check], ...conclusion }, title, out)
     return E.isLeft(page)
       ? `no page: ${page.left}`
       : `${pathToFileURL(resolve(out)).href}#${page.right.lines.indexOf(step) + 1}`

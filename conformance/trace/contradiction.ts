@@ -1,98 +1,103 @@
 /**
- * Explains a refusal by two lines that disagree about one fact. A checker sees only that a message was never sent, or that the monitors
- * wait for each other, and so may stop at a line that is right.
+ * Finds the other end of a message that was received, but not sent like that. A checker sees only that the message is missing. This
+ * adds the field and both values to its refusal, and has no say in which line is refused.
  */
-import type { Entry } from './entry.ts'
-import { misplacedLines, type OriginOf } from './misplaced.ts'
-import { type Relation, relationsIn, type Statement } from './statement.ts'
+import type { TraceLine } from '#consensus/trace/line.ts'
+import { type MessageEnd, messageEnds } from '#toolkit/report/match-messages.ts'
+import { type Entry, isGap, isStep } from './entry.ts'
 
-interface Contradiction {
+export type OriginOf = (entry: Entry) => string | undefined
+
+export interface Contradiction {
+  /** The line that sends the message, and the line that receives it with another value in `field`. */
+  readonly lines: readonly [sent: TraceLine, received: TraceLine]
+  readonly kind: string
   readonly field: string
-  readonly cause: Statement
-  /** Equal statements, for one of which there is no cause. */
-  readonly results: readonly [Statement, ...Statement[]]
+  readonly values: readonly [sent: string, received: string]
 }
 
-const textOf = ({ subject, fields }: Statement): string =>
-  JSON.stringify([subject, Object.entries(fields).sort()])
-
-const differingFields = (a: Statement, b: Statement): readonly string[] =>
-  Object.keys({ ...a.fields, ...b.fields }).filter(
-    (name) => JSON.stringify(a.fields[name]) !== JSON.stringify(b.fields[name]),
-  )
-
-/** With more results that lack a cause, lines are missing rather than wrong. */
-const UNMATCHED_MAX = 20
-/** Several lost messages may resemble the one that was received, and several received ones each other. */
-const SHOWN_MAX = 3
-
-/** Compares each result without an equal cause with the causes that differ from it in one field, the nearest first. */
-const contradictionsOf = (
-  { causes, results, isUsedUp }: Relation,
-  distance: (a: Entry, b: Entry) => number,
-): readonly Contradiction[] => {
-  const open = Map.groupBy(causes, textOf)
-  const lacking = results.filter((result) =>
-    isUsedUp ? open.get(textOf(result))?.shift() === undefined : !open.has(textOf(result)),
-  )
-  const unmatched = [...Map.groupBy(lacking, textOf).values()]
-  if (unmatched.length > UNMATCHED_MAX) return []
-  const left = [...open.values()].flatMap((equal) => equal.slice(0, isUsedUp ? undefined : 1))
-  return unmatched.flatMap(([result]) => {
-    if (result === undefined) return []
-    const twins = isUsedUp ? results.filter((one) => one !== result && textOf(one) === textOf(result)) : []
-    return left
-      .filter(({ subject }) => subject === result.subject)
-      .toSorted((a, b) => distance(a.entry, result.entry) - distance(b.entry, result.entry))
-      .flatMap((cause): readonly Contradiction[] => {
-        const [field, ...more] = differingFields(cause, result)
-        return field === undefined || more.length > 0
-          ? []
-          : [{ field, cause, results: [result, ...twins.slice(0, SHOWN_MAX)] }]
-      })
-      .slice(0, SHOWN_MAX)
-  })
+/** The indexes of the steps before which some may be missing. A monitor's first process reads the epoch 0. */
+const gapsIn = (entries: readonly Entry[]): readonly number[] => {
+  const gaps = entries.find(isStep)?.args['persistedEpoch'] === 0 ? [] : [0]
+  let count = 0
+  for (const entry of entries)
+    if (isStep(entry)) count++
+    else if (isGap(entry) && entry.ofEffects !== true) gaps.push(count)
+  return gaps
 }
 
-export interface Refusal {
-  /** The line at which the page opens. */
-  readonly at: Entry
-  readonly reason: string
-}
+const valueOf = ({ fields }: MessageEnd, field: string): string => JSON.stringify(fields[field] ?? null)
 
-/** `refusal`, after the lines that disagree, if there are any. `entries` has those of each monitor together, in their order. */
-export const explained = (refusal: Refusal, entries: readonly Entry[], originOf: OriginOf): Refusal => {
-  const positions = new Map(entries.map((entry, at) => [entry, at]))
-  const distance = (a: Entry, b: Entry): number =>
-    a.node === b.node ? Math.abs((positions.get(a) ?? 0) - (positions.get(b) ?? 0)) : entries.length
-  const all = relationsIn(entries).flatMap((relation) => contradictionsOf(relation, distance))
-  const own = all.filter(({ cause, results }) =>
-    [cause, ...results].some(({ entry }) => entry === refusal.at),
-  )
-  const shown = [...new Set([...own, ...all])].slice(0, SHOWN_MAX)
-  const place = ({ entry }: Statement): string => originOf(entry) ?? `mon.${entry.node}`
-  const texts = shown.map(({ field, cause, results }) => {
-    const [expected, found] = [cause, results[0]].map(({ fields }) => JSON.stringify(fields[field] ?? null))
-    return `${place(cause)} has ${cause.subject.replace(/ #.*/, '')} with ${field} = ${expected}, but ${results.map(place).join(' or ')} has ${found}`
-  })
-  return {
-    at: own.length > 0 ? refusal.at : (shown[0]?.results[0].entry ?? refusal.at),
-    reason: [...texts, refusal.reason].join('\n'),
+/** The messages of one state machine from one monitor to another, which keep their order. */
+class Channel {
+  private readonly sent: readonly MessageEnd[]
+  private readonly received: readonly MessageEnd[]
+  private readonly sentByKey: ReadonlyMap<string, readonly MessageEnd[]>
+  private readonly receivedByKey: ReadonlyMap<string, readonly MessageEnd[]>
+
+  constructor(sent: readonly MessageEnd[], received: readonly MessageEnd[]) {
+    this.sent = sent
+    this.received = received
+    this.sentByKey = Map.groupBy(sent, ({ key }) => key)
+    this.receivedByKey = Map.groupBy(received, ({ key }) => key)
+  }
+
+  /** All receipts of such a message, if there are more than were sent: any of them may be the wrong one. */
+  unexplained(receipt: MessageEnd): readonly MessageEnd[] {
+    return this.lostCount(receipt) < 0 ? (this.receivedByKey.get(receipt.key) ?? []) : []
+  }
+
+  /** The messages that never arrive, and were sent between the neighbours of `receipt`. None if the sender's trace has a gap there. */
+  lostNear(receipt: MessageEnd, gaps: readonly number[]): readonly MessageEnd[] {
+    const at = this.received.indexOf(receipt)
+    const isExplained = (other: MessageEnd): boolean => this.lostCount(other) >= 0
+    const sendsOf = (other: MessageEnd | undefined): readonly MessageEnd[] =>
+      (other && this.sentByKey.get(other.key)) ?? []
+    const from = sendsOf(this.received.slice(0, at).findLast(isExplained)).at(0)?.at ?? -1
+    const to = sendsOf(this.received.slice(at + 1).find(isExplained)).at(-1)?.at ?? Infinity
+    if (gaps.some((gap) => gap > from && gap <= to)) return []
+    const lost = this.sent.filter((send) => send.at >= from && send.at <= to && this.lostCount(send) > 0)
+    return [...Map.groupBy(lost, ({ key }) => key).values()].flatMap(([first]) => first ?? [])
+  }
+
+  private lostCount({ key }: MessageEnd): number {
+    return (this.sentByKey.get(key)?.length ?? 0) - (this.receivedByKey.get(key)?.length ?? 0)
   }
 }
 
-/** The explained refusal of `line`, for which TLC has given the reason `text`. */
-export const explainedJudgement = (
-  line: Entry,
-  text: string,
-  entries: readonly Entry[],
+/** Returns a function that finds the contradictions of a line's message. `perNode` has the entries of each monitor, in their order. */
+export const contradictionFinder = (
+  perNode: readonly (readonly Entry[])[],
+): ((line: Entry) => readonly Contradiction[]) => {
+  const gaps = perNode.map(gapsIn)
+  const { sent, received } = messageEnds(perNode.map((entries) => entries.filter(isStep)))
+  const sentByChannel = Map.groupBy(sent, ({ channel }) => channel)
+  const receipts = new Map<Entry, readonly [MessageEnd, Channel]>()
+  for (const [name, ends] of Map.groupBy(received, ({ channel }) => channel)) {
+    const channel = new Channel(sentByChannel.get(name) ?? [], ends)
+    for (const end of ends) receipts.set(end.line, [end, channel])
+  }
+  return (line) => {
+    const [own, channel] = receipts.get(line) ?? []
+    if (own === undefined || channel === undefined) return []
+    return channel.unexplained(own).flatMap((receipt) =>
+      channel.lostNear(receipt, gaps[receipt.from] ?? []).flatMap((send): readonly Contradiction[] => {
+        const { kind, fields } = send
+        const [field, ...more] = Object.keys(fields).filter(
+          (name) => valueOf(send, name) !== valueOf(receipt, name),
+        )
+        if (kind !== receipt.kind || field === undefined || more.length > 0) return []
+        const values = [valueOf(send, field), valueOf(receipt, field)] as const
+        return [{ lines: [send.line, receipt.line], kind, field, values }]
+      }),
+    )
+  }
+}
+
+export const contradictionText = (
+  { lines, kind, field, values }: Contradiction,
   originOf: OriginOf,
-): Refusal => {
-  const numbers = 'numbers' in line ? ` ${JSON.stringify(line.numbers)}` : ''
-  const reason = `${originOf(line) ?? 'a gap'}: mon.${line.node}, ${line.action}${numbers}: ${text}`
-  return explained(
-    { at: line, reason: [...misplacedLines(line, text, entries, originOf), reason].join('\n') },
-    entries,
-    originOf,
-  )
+): string => {
+  const [sender, receiver] = lines.map((line) => originOf(line) ?? `mon.${line.node}`)
+  return `${sender} sends ${kind.toUpperCase()} with ${field} = ${values[0]}, but ${receiver} receives it with ${values[1]}`
 }

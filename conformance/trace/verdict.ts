@@ -9,7 +9,8 @@ import { promisify } from 'node:util'
 import { TRACE_SUFFIX } from '#consensus/trace/effect.ts'
 import type { TraceLine } from '#consensus/trace/line.ts'
 import { VERDICT_FILE, type Check, type Conclusion, type Verdict } from '#toolkit/report/verdict.ts'
-import type { WalkReport } from './walk.ts'
+import { lacksCause } from './refusal.ts'
+import type { RejectedLine, WalkReport } from './walk.ts'
 
 /** The traces of one run, and the results of their checks. */
 export interface CheckedTrace {
@@ -22,6 +23,9 @@ export interface CheckedTrace {
 
 const MONCLAVE = join(import.meta.dirname, '../../bin/monclave')
 
+const withoutWaiting = (stops: readonly RejectedLine[]): readonly RejectedLine[] =>
+  stops.every(lacksCause) ? stops : stops.filter((stop) => !lacksCause(stop))
+
 /** Converts the checker's report for one state machine to a `Check`. `perNode` holds all lines, as in the files. */
 export const toCheck = (
   machine: Check['machine'],
@@ -32,7 +36,7 @@ export const toCheck = (
   verdict: report.verdict,
   takenCount: report.lineCount,
   fieldCount: report.fieldCount,
-  rejected: report.rejected().map(({ line, reason, successors }) => {
+  rejected: withoutWaiting(report.rejected()).map(({ line, reason, successors }) => {
     // Find the line by the identity of its `out` object, because the checker may have used a copy of the line with changed states.
     const lineIndexes = perNode.map((lines) => lines.findIndex(({ out }) => out === line.out))
     return { node: line.node, line: Math.max(...lineIndexes), reason, successors }

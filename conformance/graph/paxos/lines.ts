@@ -184,10 +184,10 @@ export class PaxosLines {
     const { from, queue, at } = this.received(line, op)
     const sender = monitors[from]
     if (at >= 0 && (queue[at]?.unsent === undefined || sender?.recordsEffects !== true)) return undefined
-    return {
-      mayBeMissing: sender?.mayHaveSent([Number(args['epoch']), lastOf(args)]) === true,
-      position: lastOf(args) + ([...OP_OF.keys()].indexOf(action) + 1) / 10,
-    }
+    const mayBeMissing = sender?.mayHaveSent([Number(args['epoch']), lastOf(args)]) === true
+    // The version in a message that was never sent says nothing about its place.
+    const version = lastOf(mayBeMissing ? args : after)
+    return { mayBeMissing, position: version + ([...OP_OF.keys()].indexOf(action) + 1) / 10 }
   }
 
   acceptSent(node: string, send: Fields): void {

@@ -77,5 +77,6 @@ export const findDefinitionIndex = (
     const index = definitions.findIndex((one) => one.module === module && one.name === name)
     if (index >= 0) return index
   }
-  return -1
+  // A model may have actions of its own.
+  return definitions.findIndex((one) => one.module.startsWith('MC') && one.name === name)
 }

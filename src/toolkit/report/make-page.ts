@@ -14,6 +14,7 @@ import type {
   MessageColumns,
   PageData,
 } from './page-data.ts'
+import { IN_TRANSIT, NO_TRACE } from './page-data.ts'
 import type { Verdict } from './verdict.ts'
 
 /** The input for a page. */
@@ -92,6 +93,21 @@ const changeSummaryOf = ({ machine, action, args, before, after }: TraceLine): s
 const modeOf = (election: string, paxos: string): string =>
   paxos.startsWith(`${election}.`) ? paxos : election === '' ? paxos : election
 
+/** If the trace does not go on after `line`, which leaves the monitor in the election `epoch`: the mode to show, and a remark. */
+const endAfter = (
+  line: TraceLine,
+  next: TraceLine | undefined,
+  epoch: number,
+): readonly [mode: string, remark: string] | undefined => {
+  if (next === undefined) return [NO_TRACE, 'then its trace ends']
+  // A killed process leaves no last line; the first line of the next process shows that the previous process has exited.
+  if (next.n === 0 && next.action === 'Restart') return ['down', 'then it stops']
+  // Lines are not counted while tracing is off.
+  const hasMissedElection =
+    next.machine === 'election' && next.action === 'Checkpoint' && epoch < Number(next.before['epoch'])
+  return next.n !== line.n + 1 || hasMissedElection ? [NO_TRACE, 'then its trace has a gap'] : undefined
+}
+
 const buildEventColumns = (
   events: readonly LinePosition[],
   { perNode, counterexample }: Recording,
@@ -102,7 +118,7 @@ const buildEventColumns = (
   readonly notes: StringTable
 } => {
   const [actions, modes, notes] = [new StringTable(), new StringTable(), new StringTable()]
-  const last = perNode.map(() => ({ election: '', paxos: '' }))
+  const last = perNode.map(() => ({ election: '', paxos: '', epoch: NaN }))
   const columns: Record<keyof EventColumns, number[]> = { monitor: [], action: [], mode: [], note: [] }
   for (const { monitor, at } of events) {
     const lines = expectDefined(perNode[monitor], 'the lines of a monitor')
@@ -110,14 +126,10 @@ const buildEventColumns = (
     const monitorModes = expectDefined(last[monitor], 'a monitor')
     if (line.n === 0) monitorModes.paxos = ''
     monitorModes[line.machine] = String(line.after['mode'])
-    // A killed process leaves no last line; the first line of the next process shows that the previous process has exited.
-    const isLastBeforeRestart = lines[at + 1]?.n === 0
-    const isLast = at === lines.length - 1 && counterexample === undefined
-    const end = isLastBeforeRestart ? 'down' : isLast ? 'trace ends' : undefined
-    const note = [
-      changeSummaryOf(line),
-      isLastBeforeRestart ? 'then it stops' : isLast ? 'then its trace ends' : '',
-    ]
+    if (line.machine === 'election') monitorModes.epoch = Number(line.after['epoch'])
+    const [end, remark = ''] =
+      (counterexample ? undefined : endAfter(line, lines[at + 1], monitorModes.epoch)) ?? []
+    const note = [changeSummaryOf(line), remark]
     columns.monitor.push(monitor)
     columns.action.push(actions.indexOf(`${line.machine} ${line.action}`))
     columns.mode.push(modes.indexOf(end ?? modeOf(monitorModes.election, monitorModes.paxos)))
@@ -131,9 +143,9 @@ const buildMessageColumns = (
   numberOf: (place: LinePosition) => number,
 ): MessageColumns => {
   const numbered = messages
-    .map(({ sent, received, from, to }) => ({
+    .map(({ sent, received, from, to, isInTransit = false }) => ({
       sent: sent === undefined ? NONE : numberOf(sent),
-      received: received === undefined ? NONE : numberOf(received),
+      received: received !== undefined ? numberOf(received) : isInTransit ? IN_TRANSIT : NONE,
       from,
       to,
     }))

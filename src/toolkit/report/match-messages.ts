@@ -24,18 +24,29 @@ export interface Message {
   /** Indexes of the sending and the receiving monitor; -1 for a monitor without a trace. */
   readonly from: number
   readonly to: number
+  /** Set if the message is known to be still on its way at the end, as in a counterexample. */
+  readonly isInTransit?: boolean
 }
 
 type Fields = TraceLine['args']
 type PerNode = readonly (readonly TraceLine[])[]
 
-const PAXOS_FIELDS = ['epoch', 'firstCommitted', 'lastCommitted', 'pn', 'uncommittedPn', 'values'] as const
+/** What the lines of both the sender and the receiver record of a message. */
+const SHARED_FIELDS = {
+  election: ['epoch', 'quorum'],
+  paxos: ['epoch', 'firstCommitted', 'lastCommitted', 'pn', 'uncommittedPn', 'values'],
+} as const satisfies Record<Machine, readonly string[]>
 
-/** A key that is equal for a message as it was sent and as it was received. */
-const keyOf = (machine: Machine, kind: string, fields: Fields): string =>
-  machine === 'election'
-    ? `${kind} ${String(fields['epoch'])} ${JSON.stringify(fields['quorum'] ?? [])}`
-    : `${kind} ${JSON.stringify(PAXOS_FIELDS.map((name) => fields[name]))}`
+/** A message as one line has it: that of its sender, or that of its receiver. */
+export interface MessageEnd extends LinePosition, Pick<Message, 'from' | 'to'> {
+  readonly line: TraceLine
+  readonly kind: string
+  readonly fields: Fields
+  /** Equal for the messages of one state machine from one monitor to another. */
+  readonly channel: string
+  /** Equal for a message as it was sent and as it was received. */
+  readonly key: string
+}
 
 /** The kind of message that an action handles, as it appears in the sender's line; null for other actions. */
 const kindOf = ({ action, args }: TraceLine): string | null => {
@@ -74,6 +85,29 @@ const rankResolver = (perNode: PerNode): ((position: LinePosition, rank: unknown
   }
 }
 
+/** The messages that the lines send, and those that they receive, each by monitor and in the order of its lines. */
+export const messageEnds = (
+  perNode: PerNode,
+): Readonly<Record<'sent' | 'received', readonly MessageEnd[]>> => {
+  const indexOfRank = rankResolver(perNode)
+  const ends: Record<'sent' | 'received', MessageEnd[]> = { sent: [], received: [] }
+  for (const [monitor, lines] of perNode.entries())
+    for (const [at, line] of lines.entries()) {
+      const endOf = (kind: string, all: Fields, from: number, to: number): MessageEnd => {
+        const fields = Object.fromEntries(SHARED_FIELDS[line.machine].map((name) => [name, all[name]]))
+        const [channel, key] = [`${line.machine} ${from} ${to}`, `${kind} ${JSON.stringify(fields)}`]
+        return { monitor, at, from, to, line, kind, fields, channel, key }
+      }
+      for (const item of line.out)
+        if (item['to'] !== undefined)
+          ends.sent.push(endOf(String(item['kind']), item, monitor, indexOfRank({ monitor, at }, item['to'])))
+      const kind = kindOf(line)
+      if (kind !== null)
+        ends.received.push(endOf(kind, line.args, indexOfRank({ monitor, at }, line.args['from']), monitor))
+    }
+  return ends
+}
+
 /** Identical messages from one monitor to another, oldest first. */
 interface EqualMessages {
   readonly indexes: number[]
@@ -109,41 +143,24 @@ class Direction {
  * last.
  */
 export const matchMessages = (perNode: PerNode): readonly Message[] => {
-  const indexOfRank = rankResolver(perNode)
+  const ends = messageEnds(perNode)
   const messages: Message[] = []
   const directions = new Map<string, Direction>()
-  const direction = (machine: Machine, from: number, to: number): Direction => {
-    const name = `${machine} ${from} ${to}`
-    const channel = directions.get(name) ?? new Direction()
-    directions.set(name, channel)
-    return channel
+  for (const { monitor, at, from, to, channel, key } of ends.sent) {
+    directions.getOrInsertComputed(channel, () => new Direction()).send(key, messages.length)
+    messages.push({ sent: { monitor, at }, received: undefined, from, to })
   }
-  for (const [monitor, lines] of perNode.entries())
-    for (const [at, { machine, out }] of lines.entries())
-      for (const item of out) {
-        if (item['to'] === undefined) continue
-        const to = indexOfRank({ monitor, at }, item['to'])
-        direction(machine, monitor, to).send(keyOf(machine, String(item['kind']), item), messages.length)
-        messages.push({ sent: { monitor, at }, received: undefined, from: monitor, to })
-      }
-  for (const [monitor, lines] of perNode.entries()) {
-    const seen = new Set<string>()
-    for (const [at, line] of lines.entries()) {
-      if (line.n === 0) seen.clear()
-      const kind = kindOf(line)
-      if (kind === null) continue
-      const received = { monitor, at }
-      const from = indexOfRank(received, line.args['from'])
-      // Connections without sequence numbers report 0. Two messages of different kinds may share a frame.
-      const id = (line.received?.seq ?? '0') === '0' ? '' : JSON.stringify([kind, line.received])
-      // A second message with the same sequence number is a duplicate, and matches no further send.
-      const number = seen.has(id)
-        ? undefined
-        : direction(line.machine, from, monitor).receive(keyOf(line.machine, kind, line.args))
-      if (id !== '') seen.add(id)
-      if (number === undefined) messages.push({ sent: undefined, received, from, to: monitor })
-      else messages[number] = { ...expectDefined(messages[number], 'a message that was sent'), received }
-    }
+  const seen = new Set<string>()
+  for (const { monitor, at, from, to, line, kind, channel, key } of ends.received) {
+    const received = { monitor, at }
+    // A process counts its lines and its connections anew. Two messages of different kinds may share a frame.
+    const id = JSON.stringify([monitor, at - line.n, kind, line.received])
+    // A second message with the same sequence number is a duplicate, and matches no further send.
+    const number = seen.has(id) ? undefined : directions.get(channel)?.receive(key)
+    // Connections without sequence numbers report 0.
+    if ((line.received?.seq ?? '0') !== '0') seen.add(id)
+    if (number === undefined) messages.push({ sent: undefined, received, from, to })
+    else messages[number] = { ...expectDefined(messages[number], 'a message that was sent'), received }
   }
   return messages
 }

@@ -8,6 +8,12 @@ import type { TraceLine } from '#consensus/trace/line.ts'
 
 export type Machine = TraceLine['machine']
 
+/** The mode of a monitor before its first line, after its last one, and in a gap. */
+export const NO_TRACE = 'no trace'
+
+/** Stands for the receiving event of a message that is still on its way at the end of a counterexample. */
+export const IN_TRANSIT = -2
+
 /** A line as the page has it, with its file and line number if they are known: `a.trace.ndjson:132`. */
 export type PageLine = TraceLine & { readonly origin?: string | undefined }
 
@@ -34,10 +40,7 @@ export interface CheckResult {
   readonly takenCount: number
   /** Number of fields compared between the trace and the model. */
   readonly fieldCount: number
-  /**
-   * The next event of each monitor when the check ended, in the order of the page. The first event was rejected; the others
-   * may merely be blocked by it.
-   */
+  /** In the order of the page. If there are several, the check cannot tell which of them is wrong. */
   readonly rejected: readonly RejectedEvent[]
 }
 
@@ -74,7 +77,7 @@ export interface TransitionCoverage {
 export interface EventColumns {
   readonly monitor: readonly number[]
   readonly action: readonly number[]
-  /** Index in `modes` of the monitor's mode after this event; `down` before a restart, and `trace ends` after its last event. */
+  /** Index in `modes` of the monitor's mode after this event; `down` before a restart, and `NO_TRACE` where lines are missing. */
   readonly mode: readonly number[]
   /** Index in `notes` of a short text about what has changed. */
   readonly note: readonly number[]
@@ -84,7 +87,7 @@ export interface EventColumns {
 export interface MessageColumns {
   /** The sending event; -1 if it is not in the trace. */
   readonly sent: readonly number[]
-  /** The receiving event; -1 if it is not in the trace. */
+  /** The receiving event; -1 if it is not in the trace, or `IN_TRANSIT`. */
   readonly received: readonly number[]
   readonly from: readonly number[]
   readonly to: readonly number[]

@@ -28,7 +28,7 @@ const Check = t.readonly(
     verdict: t.keyof({ conforms: null, violates: null, outOfModel: null }),
     takenCount: t.number,
     fieldCount: t.number,
-    /** The next line of each monitor, when the trace departs from the specification. */
+    /** Where the trace departs from the specification. Of several lines, any may be the wrong one. */
     rejected: t.readonlyArray(Rejected),
   }),
 )

@@ -6,10 +6,10 @@ import { join } from 'node:path'
 import { EXIT } from '#conformance/cli/check-result.ts'
 import { checkTraces } from '#conformance/cli/check-traces.ts'
 import { TraceReader } from '#conformance/cli/trace-reader.ts'
-import { explainedJudgement } from '#conformance/trace/contradiction.ts'
 import { corruptionsOf } from '#conformance/trace/effect/sweep.ts'
 import type { Entry } from '#conformance/trace/entry.ts'
 import { judgeCopies } from '#conformance/trace/judge.ts'
+import { refusalByTlc } from '#conformance/trace/refusal.ts'
 import { fieldsOf } from '#conformance/trace/tla.ts'
 import { getOrThrow } from '#toolkit/backup/errors.ts'
 import { Random } from '#tools/harness/random.ts'
@@ -73,14 +73,16 @@ const problemsOf = (
 ): Problems => {
   // The versions that a store sync has copied are inputs too.
   if (String(fieldsOf(line)['action']).startsWith('Store') && field.startsWith('after.')) return undefined
+  // A changed count of steps moves the effect, and so a step is refused that comes without it.
+  if (field === 'steps') return undefined
   const place = `${file}:${at + 1}`
-  const text = refusal
-    .filter((one) => new RegExp(`${place}\\b`).test(one) && !one.includes('also stopped'))
-    .join('\n')
-  const missing = [place, ...differenceOf(line, changed)].filter(
+  const text = refusal.filter((one) => new RegExp(`${place}\\b`).test(one)).join('\n')
+  const action = String(fieldsOf(line)['action'])
+  // TLC compares an effect, and the result of an election, as a whole.
+  const hasFields = 'machine' in fieldsOf(line) && !(action.endsWith('Init') && field.startsWith('args.'))
+  const missing = [place, ...(hasFields ? differenceOf(line, changed) : [])].filter(
     (part) => !plain(text).includes(plain(String(part))),
   )
-  const action = String(fieldsOf(line)['action'])
   return missing.length === 0
     ? []
     : [`${run}/${place}, ${action} ${field}: [${missing.join(', ')}] is not in: ${refusal.join(' / ')}`]
@@ -122,10 +124,10 @@ export const problemsWithTlc = async (
   const original = await readRun(join('traces', run))
   const [first, ...judgements] = await judgeCopies([original, ...copies].map(({ streams }) => streams))
   assert.equal(first?.verdict, 'conforms', first?.text)
-  return copies.map(({ change, origins }, at) => {
+  return copies.map(({ change, streams, origins }, at) => {
     const { line, text = '' } = judgements[at] ?? {}
     if (line === undefined) return undefined
-    const { reason } = explainedJudgement(line, text, [...origins.keys()], (entry) => origins.get(entry))
+    const { reason } = refusalByTlc(line, text, [...streams.values()], (entry) => origins.get(entry))
     return problemsOf(change, reason.split('\n'))
   })
 }

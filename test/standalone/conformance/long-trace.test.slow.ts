@@ -54,10 +54,7 @@ describe('check-traces', () => {
       leader.with(at, { ...line, after: { ...line.after, acceptedPn: '7' } }),
     )
     assert.equal(code, EXIT.violates, text)
-    assert.ok(
-      text.includes(`mon.a, event ${line.n} of its process, HandleAccept: after.acceptedPn is "7"`),
-      text,
-    )
+    assert.ok(text.includes(`a.trace.ndjson:${at + 1}: mon.a, HandleAccept: after.acceptedPn is "7"`), text)
   })
 
   it('refuses a file that lacks a line or has a malformed one', async () => {

@@ -35,7 +35,6 @@ export class Chart {
   readonly element: HTMLElement
   private readonly trace: Trace
   private readonly choose: (event: number) => void
-  private readonly rejected: ReadonlySet<number>
   private readonly heads = el('div', { class: 'heads' })
   private readonly pills: readonly HTMLElement[]
   private readonly svg = document.createElementNS('http://www.w3.org/2000/svg', 'svg')
@@ -52,8 +51,6 @@ export class Chart {
     this.trace = trace
     this.rows = rows
     this.choose = choose
-    // Only the first rejected event of each check is marked; the others are merely blocked by it.
-    this.rejected = new Set(trace.data.checks.flatMap(({ rejected }) => rejected[0]?.event ?? []))
     this.geometry = computeGeometry(rows.monitors, 0)
     this.pills = trace.eventsByMonitor.map(() => el('span', { class: 'pill' }))
     this.heads.append(
@@ -193,7 +190,7 @@ export class Chart {
     const { name, machine } = trace.actionOf(event)
     const note = trace.noteOf(event)
     const sender = trace.senderOf(event)
-    const isRejected = this.rejected.has(event)
+    const isRejected = trace.rejected.includes(event)
     // The label starts with the visible text, so that users of voice control can say it.
     const label = [
       note === '' ? name : `${name} ${note}`,

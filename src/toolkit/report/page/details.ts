@@ -1,5 +1,5 @@
 /** The panel with the details of the selected event. */
-import type { PageLine, RejectedEvent } from '../page-data.ts'
+import { IN_TRANSIT, type PageLine, type RejectedEvent } from '../page-data.ts'
 import { formatCount, el, eventLink } from './dom.ts'
 import { rejectionView } from './rejection.ts'
 import { SpecView } from './spec-view.ts'
@@ -17,8 +17,8 @@ const REJECTION_TITLES = {
   violates: 'The specification does not allow this event here',
   outOfModel: 'Not covered by the specification from here on',
 }
-/** The heading for the next events of the other monitors, which the check did not reach. */
-const NOT_REACHED = 'The check stopped at another monitor’s event before reaching this one'
+const undecidedTitle = (count: number): string =>
+  `One of ${count} marked events: the check cannot tell which of them is wrong`
 
 export class Details {
   readonly element = el('aside', { class: 'details', 'aria-label': 'The selected event' })
@@ -35,12 +35,10 @@ export class Details {
     const brokenProperty = trace.data.counterexample?.property
     const broken = brokenProperty === undefined ? undefined : `This step breaks ${brokenProperty}`
     this.rejected = new Map(
-      trace.data.checks.flatMap(({ verdict, rejected }) =>
-        rejected.map(
-          (one, at) =>
-            [one.event, [at === 0 ? (broken ?? REJECTION_TITLES[verdict]) : NOT_REACHED, one]] as const,
-        ),
-      ),
+      trace.data.checks.flatMap(({ verdict, rejected }) => {
+        const title = rejected.length > 1 ? undecidedTitle(rejected.length) : REJECTION_TITLES[verdict]
+        return rejected.map((one) => [one.event, [broken ?? title, one]] as const)
+      }),
     )
   }
 
@@ -77,7 +75,11 @@ export class Details {
       el(
         'p',
         { class: 'quiet' },
-        eventLink(event, `Event ${formatCount(trace.numberOf(event))}`),
+        eventLink(
+          trace,
+          event,
+          `${trace.data.counterexample ? 'Step' : 'Event'} ${formatCount(trace.numberOf(event))}`,
+        ),
         ` ${MACHINE_LABELS[machine]}, ${line.origin ?? `step ${formatCount(lineIndex + 1)} of its monitor`}`,
         ceph === '' ? '.' : `. In Ceph: ${ceph}.`,
       ),
@@ -111,8 +113,9 @@ export class Details {
     const { trace } = this
     const renderPeer = ({ monitor, event: other }: Peer, missing: string): Node | string =>
       other < 0
-        ? `${trace.nameOf(monitor)} (${missing})`
-        : eventLink(other, `${trace.nameOf(monitor)} #${formatCount(trace.numberOf(other))}`)
+        ? `${trace.nameOf(monitor)} (${other === IN_TRANSIT ? 'still in transit' : missing})`
+        : eventLink(trace, other, `${trace.nameOf(monitor)} #${formatCount(trace.numberOf(other))}`)
+    const unreceived = trace.data.counterexample ? 'lost' : 'not received in the trace'
     const sender = trace.senderOf(event)
     const receivers = trace.receiversOf(event)
     if (sender === undefined && receivers.length === 0) return []
@@ -121,8 +124,8 @@ export class Details {
         'p',
         { class: 'peers' },
         ...(sender === undefined ? [] : ['Sent by ', renderPeer(sender, 'no such event in the trace'), '. ']),
-        ...(receivers.length === 0 ? [] : ['Received by ']),
-        ...receivers.flatMap((peer, at) => [at === 0 ? '' : ', ', renderPeer(peer, 'never')]),
+        ...(receivers.length === 0 ? [] : ['Sent to ']),
+        ...receivers.flatMap((peer, at) => [at === 0 ? '' : ', ', renderPeer(peer, unreceived)]),
         receivers.length === 0 ? '' : '.',
       ),
     ]

@@ -1,4 +1,5 @@
 /** Helpers that create DOM elements. Strings are inserted as text, never as markup. */
+import type { Trace } from './trace.ts'
 
 export type Child = Node | string
 
@@ -22,8 +23,8 @@ export const button = (label: Child, onClick: () => void, className?: string): H
 }
 
 /** Creates a link to an event; main.ts handles the navigation. */
-export const eventLink = (event: number, label: string): HTMLElement =>
-  el('a', { href: `#${event + 1}` }, label)
+export const eventLink = (trace: Trace, event: number, label: string): HTMLElement =>
+  el('a', { href: trace.addressOf(event) }, label)
 
 const THOUSANDS = new Intl.NumberFormat('en')
 

@@ -3,6 +3,7 @@
  *
  * The SVG markup contains only numbers and the class names below, nothing from a trace.
  */
+import { IN_TRANSIT, NO_TRACE } from '../page-data.ts'
 import { ROW_HEIGHT, type Geometry } from './geometry.ts'
 import { styleOfMode } from './mode-style.ts'
 import { box, Paths } from './paths.ts'
@@ -90,7 +91,7 @@ const addMessage = (
   [from, sent]: readonly [number, number],
   [to, received]: readonly [number, number],
 ): void => {
-  const { geometry, rows, chosen } = scene
+  const { trace, geometry, rows, chosen } = scene
   const [sentRow, receivedRow] = [rows.rowOf(sent), rows.rowOf(received)]
   const side = to > from ? 1 : -1
   const [start, end] = [geometry.line(from) + side * GAP, geometry.line(to) - side * GAP]
@@ -105,7 +106,8 @@ const addMessage = (
     }
   } else if (sentRow !== undefined) {
     const y = rowCentreOf(scene, sentRow)
-    if (received < 0) addLoss(paths, kind, start, y, end)
+    const isLost = received < 0 && received !== IN_TRANSIT && trace.modeAt(to, sent) !== NO_TRACE
+    if (isLost) addLoss(paths, kind, start, y, end)
     else addArrow(paths, kind, start, y, start + side * STUB_LENGTH, y)
   }
 }

@@ -8,38 +8,28 @@ import { bindKeys } from './keys.ts'
 import { Overview } from './overview.ts'
 import { Rows } from './rows.ts'
 import { searchView } from './search.ts'
-import { coverageView, firstRejected, legendView, verdictView, worstVerdictOf } from './summary.ts'
+import { coverageView, legendView, verdictView, worstVerdictOf } from './summary.ts'
 import { Trace } from './trace.ts'
 import { unpack } from './unpack.ts'
 
-/** Returns the event in the URL's fragment, which counts from 1; undefined if the fragment is not an event number. */
-const eventInHash = (): number | undefined => {
-  const [, number] = /^#(\d+)$/.exec(location.hash) ?? []
-  return number === undefined ? undefined : Number(number) - 1
-}
-
-/**
- * Follows links to events through the URL's fragment, so that the browser's Back button returns to the previous event.
- * The first callback returns the selected event; the second selects an event.
- */
-const followLinks = (chosen: () => number, goToEvent: (event: number) => void): void => {
+/** Follows links to events through the URL's fragment, so that the browser's Back button returns to the previous event. */
+const followLinks = (goToAddress: () => void): void => {
   document.addEventListener('click', ({ target }) => {
-    if (!(target instanceof HTMLAnchorElement)) return
-    if (target.hash === location.hash) goToEvent(chosen())
+    if (target instanceof HTMLAnchorElement && target.hash === location.hash) goToAddress()
   })
-  addEventListener('hashchange', () => goToEvent(eventInHash() ?? chosen()))
+  addEventListener('hashchange', goToAddress)
 }
 
 const start = async (): Promise<void> => {
   const trace = new Trace(await unpack<PageData>('data'))
-  const { title, checks } = trace.data
-  const rejectedEvent = firstRejected(checks)
+  const { title } = trace.data
+  const [rejectedEvent] = trace.rejected
   let rows = new Rows(trace, { monitors: new Set(trace.eventsByMonitor.keys()), kind: 'all' })
   let chosen = 0
 
   const choose = (event: number, isCentred = true): void => {
     chosen = event
-    history.replaceState(null, '', `#${event + 1}`)
+    history.replaceState(null, '', trace.addressOf(event))
     chart.select(event, isCentred)
     void details.show(event)
     updateStatus()
@@ -88,15 +78,11 @@ const start = async (): Promise<void> => {
     el('main', { class: worstVerdictOf(trace.data) }, overview.element, chart.element, details.element),
   )
   show(rows)
-  const goToEvent = (event: number): void => choose(Math.min(Math.max(0, event), trace.eventCount - 1))
-  followLinks(
-    () => chosen,
-    (event) => {
-      goToEvent(event)
-      chart.list.focus({ preventScroll: true })
-    },
-  )
-  goToEvent(eventInHash() ?? rejectedEvent ?? 0)
+  followLinks(() => {
+    choose(trace.eventAt(location.hash) ?? chosen)
+    chart.list.focus({ preventScroll: true })
+  })
+  choose(trace.eventAt(location.hash) ?? rejectedEvent ?? 0)
 }
 
 void start()

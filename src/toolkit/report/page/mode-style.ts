@@ -1,3 +1,5 @@
+import { NO_TRACE } from '../page-data.ts'
+
 /** The style of a mode: a CSS class (`name`) for its colour, and a width that helps readers who cannot tell the colours apart. */
 interface ModeStyle {
   readonly name: string
@@ -6,6 +8,7 @@ interface ModeStyle {
   readonly width: number
 }
 
+const UNKNOWN: ModeStyle = { name: 'unknown', label: 'no band: the monitor has no trace here', width: 0 }
 const DOWN: ModeStyle = { name: 'down', label: 'down', width: 2 }
 const PROBING: ModeStyle = { name: 'probing', label: 'probing', width: 4 }
 const ELECTING: ModeStyle = { name: 'electing', label: 'electing', width: 6 }
@@ -23,10 +26,12 @@ export const MODE_STYLES: readonly ModeStyle[] = [
   ELECTING,
   PROBING,
   DOWN,
+  UNKNOWN,
 ]
 
 /** Returns the style of a mode of either statechart. */
 export const styleOfMode = (mode: string): ModeStyle => {
+  if (mode === NO_TRACE) return UNKNOWN
   if (mode === 'leader' || mode === 'leader.active') return LEADER
   if (mode.startsWith('leader')) return LEADER_BUSY
   if (mode === 'peon' || mode === 'peon.active') return PEON

@@ -32,7 +32,12 @@ export const searchView = (
   input.addEventListener('keydown', ({ key }) => {
     if (key !== 'Enter') return
     const { rows, chosen } = shown()
-    const event = findNext(trace, rows, input.value.trim().toLowerCase(), chosen)
+    // The page prints numbers with separators.
+    const query = input.value
+      .trim()
+      .toLowerCase()
+      .replaceAll(/(?<=\d),(?=\d)/g, '')
+    const event = findNext(trace, rows, query, chosen)
     input.setCustomValidity(
       event === undefined
         ? `No event ${rows.count < trace.eventCount ? 'that passes the filters ' : ''}matches.`

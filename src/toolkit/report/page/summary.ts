@@ -26,9 +26,16 @@ const INCOMPLETE_TITLE = 'This trace could not be checked completely'
 
 const HOW_TO_CHECK = 'monclave check-traces DIRECTORY -o FILE'
 
-/** Returns the event that the first unsuccessful check rejected, if any. */
-export const firstRejected = (checks: readonly CheckResult[]): number | undefined =>
-  checks.find(({ rejected }) => rejected.length > 0)?.rejected[0]?.event
+const rejectedLinks = (trace: Trace): readonly HTMLElement[] =>
+  trace.rejected.map((event, _, { length }) =>
+    eventLink(
+      trace,
+      event,
+      length === 1
+        ? 'Show where'
+        : `${trace.nameOf(trace.monitorOf(event))} #${formatCount(trace.numberOf(event))}`,
+    ),
+  )
 
 export const verdictView = (trace: Trace): HTMLElement => {
   const { checks, conclusion, counterexample } = trace.data
@@ -36,7 +43,6 @@ export const verdictView = (trace: Trace): HTMLElement => {
   const isIncomplete = conclusion?.verdict === 'notChecked' && worstVerdictOf(trace.data) !== 'violates'
   const verdict = isIncomplete ? 'outOfModel' : worstVerdictOf(trace.data)
   const isAccepted = verdict === 'conforms' && conclusion?.by === 'tlc'
-  const rejected = firstRejected(checks)
   const title = isIncomplete ? INCOMPLETE_TITLE : isAccepted ? TLC_TITLE : TITLES[verdict]
   const checkSummaries = (brokenProperty === undefined ? checks : []).map(
     (check) =>
@@ -60,8 +66,8 @@ export const verdictView = (trace: Trace): HTMLElement => {
         ? `To check it: ${HOW_TO_CHECK}`
         : `${[...(conclusion ? [conclusion.text] : []), ...checkSummaries].join('. ')}.`,
     ),
-    rejected === undefined ? '' : eventLink(rejected, 'Show where'),
-    counterexample === undefined ? '' : el('pre', {}, counterexample.definition),
+    ...rejectedLinks(trace),
+    counterexample === undefined ? '' : el('pre', { tabindex: '0' }, counterexample.definition),
   )
 }
 
@@ -100,7 +106,7 @@ export const legendView = (): readonly HTMLElement[] =>
     el(
       'p',
       {},
-      'An arrow connects the event that sent a message with the one that received it. A dashed line that ends in a cross is a message that was not received within the trace; a short solid arrow leads to an event that is filtered out or missing.',
+      'An arrow connects the event that sent a message with the one that received it. A dashed line that ends in a cross is a message that was not received within the trace; a short solid arrow leads to an event that is filtered out or missing, or is still in transit at the end of a counterexample.',
     ),
     el('h2', {}, 'Keys'),
     el(
@@ -119,12 +125,15 @@ export const legendView = (): readonly HTMLElement[] =>
     ),
   )
 
-const transitionItem = ({ from, action, to, count: times, first }: TransitionCoverage): HTMLElement => {
+const transitionItem = (
+  trace: Trace,
+  { from, action, to, count: times, first }: TransitionCoverage,
+): HTMLElement => {
   const text = `${from} → ${to}`
   const name = el('b', {}, action)
   return times === 0
     ? el('li', { class: 'missing' }, name, ` ${text}, never`)
-    : el('li', {}, name, ' ', eventLink(first, text), `, ${formatCount(times)}×`)
+    : el('li', {}, name, ' ', eventLink(trace, first, text), `, ${formatCount(times)}×`)
 }
 
 /** Creates the dialog that lists the transitions of both statecharts. Each covered transition links to its first event. */
@@ -139,7 +148,7 @@ export const coverageView = (trace: Trace): readonly HTMLElement[] => {
       const title = `${MACHINE_LABELS[machine]}: ${machineTransitions.filter(isCovered).length} of ${machineTransitions.length} statechart transitions`
       return [
         el('h2', {}, title),
-        el('ul', { class: 'transitions' }, ...machineTransitions.map(transitionItem)),
+        el('ul', { class: 'transitions' }, ...machineTransitions.map((one) => transitionItem(trace, one))),
       ]
     }),
   )

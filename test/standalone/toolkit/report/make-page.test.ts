@@ -1,13 +1,16 @@
 import { deepEqual, equal, ok } from 'node:assert/strict'
-import { readFileSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { electionMachine } from '#consensus/election/machine.ts'
 import { paxosMachine } from '#consensus/paxos/machine.ts'
 import type { TraceLine } from '#consensus/trace/line.ts'
+import { copyOfRun } from '#test/standalone/conformance/stored-trace.ts'
+import { getOrThrow } from '#toolkit/backup/errors.ts'
 import { readTrace } from '#toolkit/cli/read-trace.ts'
 import { electionTransitions, paxosTransitions } from '#toolkit/report/chart.ts'
 import { buildPage, verdictFits, type Page } from '#toolkit/report/make-page.ts'
+import { NO_TRACE } from '#toolkit/report/page-data.ts'
 import type { Verdict } from '#toolkit/report/verdict.ts'
 
 const ROOT = join(import.meta.dirname, '../../../..')
@@ -75,7 +78,7 @@ describe('the page of a recorded trace', () => {
   it('shows where the trace of each monitor ends, so that a killed leader does not seem to lead', () => {
     const { events, modes } = page.data
     for (const monitor of MONITORS.keys())
-      equal(modes[events.mode[events.monitor.lastIndexOf(monitor)] ?? 0], 'trace ends')
+      equal(modes[events.mode[events.monitor.lastIndexOf(monitor)] ?? 0], NO_TRACE)
   })
 
   it('names for every action its operator in the specification and its function in Ceph', () => {
@@ -109,5 +112,47 @@ describe('the page of a recorded trace', () => {
     equal(page.lines[check?.rejected[0]?.event ?? -1], perNode[1]?.[7])
     ok(verdictFits({ lines, checks }, { monitors: MONITORS, perNode }))
     equal(verdictFits({ lines: { ...lines, b: 7 }, checks }, { monitors: MONITORS, perNode }), false)
+  })
+})
+
+describe('the page of rotated files', () => {
+  /** The lines of each file of each monitor. */
+  let files: readonly (readonly (readonly TraceLine[])[])[]
+
+  before(async () => {
+    using copy = copyOfRun('rotated')
+    const all = await Array.fromAsync(readdirSync(copy.path).sort(), async (name) =>
+      getOrThrow(await readTrace(join(copy.path, name))),
+    )
+    files = MONITORS.map((name) => all.filter(([first]) => first?.node === name))
+  })
+
+  /** The monitors that are shown as leaders, each time that this changes. */
+  const leadersOf = ({ data: { events, modes } }: Page): readonly string[] => {
+    const shown = MONITORS.map(() => '')
+    const all = events.monitor.map((monitor, event) => {
+      shown[monitor] = modes[events.mode[event] ?? 0] ?? ''
+      return MONITORS.filter((_, at) => shown[at]?.startsWith('leader')).join()
+    })
+    return all.filter((names, at) => names !== '' && names !== all[at - 1])
+  }
+
+  it('shows a leader whose old files are gone only after the earlier leader', () => {
+    deepEqual([...new Set(leadersOf(pageOf(files.map((own) => own.flat()))))], ['b', 'a'])
+  })
+
+  it('shows a monitor whose trace ends before the others begin first, although no message links them', () => {
+    const [a = [], b = [], c = []] = files
+    const page = pageOf([a.slice(-2).flat(), b.slice(0, 2).flat(), c.slice(-2).flat()])
+    equal(page.lines.findLastIndex(({ node }) => node === 'b') + 1, b.slice(0, 2).flat().length)
+  })
+
+  it('shows no mode in a gap', () => {
+    const page = pageOf(files.map((own, at) => (at === 1 ? own.toSpliced(1, 8) : own).flat()))
+    const { events, modes, notes } = page.data
+    const event = page.lines.findIndex((line) => line === files[1]?.[0]?.at(-1))
+    equal(modes[events.mode[event] ?? 0], NO_TRACE)
+    ok(notes[events.note[event] ?? 0]?.endsWith('then its trace has a gap'))
+    ok(!leadersOf(page).includes('a,b'))
   })
 })

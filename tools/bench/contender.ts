@@ -29,9 +29,3 @@ export const takeTurns = async <C, A>(
     for (const [contender, all] of results) all.push(await measure(contender))
   return results
 }
-
-/** As `takeTurns`, but the contenders run at the same time. */
-export const runConcurrently: typeof takeTurns = async (contenders, turns, measure) => {
-  const all = await Promise.all(contenders.map((contender) => takeTurns([contender], turns, measure)))
-  return new Map(all.flatMap((one) => [...one]))
-}

@@ -1,17 +1,13 @@
 #!/usr/bin/python3
-"""Loads a quorum through librados. usage: load.py CONF KIND SECONDS CLIENTS [SOCKET [TRACER...]]; prints one line of JSON.
+"""Loads a quorum through librados. usage: load.py CONF KIND SECONDS CLIENTS [SOCKET]; prints one line of JSON.
 
 KIND is write (config-key set), pool (osd pool create), read (mon stat), flag (osd set and unset: an osdmap epoch each),
-find (osd find), out:3 or in:3 (the eight OSDs of host 3), or a command's prefix. Each client is a connection of its own with
+or a command's prefix. Each client is a connection of its own with
 one request under way at a time, to the monitor with the admin socket SOCKET, or to any.
 In place of SECONDS, `200x` is a number of requests for each client.
-TRACER is a command that starts when the clients are connected. The requests begin after its first line on stderr, and
-it gets SIGINT after the last reply.
 """
 import json
 import os
-import signal
-import subprocess
 import sys
 import threading
 import time
@@ -30,20 +26,12 @@ def command(client: int, i: int) -> dict:
         return {'prefix': 'osd pool create', 'pool': f'bench-{client}-{i}', 'pg_num': 1, 'pgp_num': 1}
     if kind == 'flag':
         return {'prefix': 'osd unset' if i % 2 else 'osd set', 'key': 'noout'}
-    if kind.startswith(('out:', 'in:')):
-        verb, host = kind.split(':')
-        return {'prefix': f'osd {verb}', 'ids': [str(8 * int(host) + osd) for osd in range(8)]}
-    if kind == 'find':
-        return {'prefix': 'osd find', 'id': i % 100, 'format': 'json'}
     return {'prefix': 'mon stat' if kind == 'read' else kind, 'format': 'json'}
 
 
 socket = sys.argv[5] if len(sys.argv) > 5 else None
 
 handles = [connected(conf, socket) for _ in range(clients)]
-tracer = subprocess.Popen(sys.argv[6:], stderr=subprocess.PIPE) if len(sys.argv) > 6 else None
-if tracer:
-    tracer.stderr.readline()
 latencies = []
 failures = []
 lock = threading.Lock()
@@ -71,9 +59,6 @@ for thread in threads:
 for thread in threads:
     thread.join()
 took = time.monotonic() - began
-if tracer:
-    tracer.send_signal(signal.SIGINT)
-    tracer.communicate()
 latencies.sort()
 count = len(latencies)
 print(json.dumps({

@@ -22,7 +22,7 @@ const LOADER = join(import.meta.dirname, 'load.py')
 
 /**
  * Runs load.py, which defines the names of `kind`; each client sends its next request when the last one has its reply. The
- * clients connect to `monitor` if given, otherwise to any monitor. With a monitor, `tracer` is a command that runs during the requests.
+ * clients connect to `monitor` if given, otherwise to any monitor.
  */
 export const load = (
   cluster: QuorumCluster,
@@ -30,10 +30,9 @@ export const load = (
   clients: number,
   secondsOrCount: number | `${number}x`,
   monitor?: string,
-  tracer: readonly string[] = [],
 ): Load => {
   const args = [LOADER, cluster.conf, kind, String(secondsOrCount), String(clients)]
-  if (monitor !== undefined) args.push(cluster.adminSocket(monitor), ...tracer)
+  if (monitor !== undefined) args.push(cluster.adminSocket(monitor))
   const out = execFileSync('/usr/bin/python3', args, { encoding: 'utf8' })
   const result = Load.decode(JSON.parse(out))
   if (E.isLeft(result)) throw new Error(`load.py printed ${out}`)

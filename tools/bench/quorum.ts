@@ -1,16 +1,14 @@
 /**
  * `make bench`: compares our monitors with ceph-mon, and with a ceph-mon that has a short lease, on one machine, through librados.
  *
- *   [--only ours|short-silence|real|short-lease|etcd] [--rows REGEXP] [--seconds N] [--runs N] [--fault-seconds N] [--jobs N] [--trials N]
+ *   [--only ours|short-silence|real|short-lease] [--rows REGEXP] [--seconds N] [--runs N] [--jobs N] [--trials N]
  *
  * `--rows` is matched against each row's title, and against `TABLE: TITLE`. A complete table is written for `make pages`.
  *
- * - `quorum`: the start, loads of `--seconds` each, and memory. `commands`: how long writes stop when monitors fail; `busy`: the same
- *   beside four busy loops. In these tables the programs take `--runs` turns, and each figure is the median. If `etcd` is in PATH, it
- *   has a column in the first two.
- * - `memory`, `idle` and `tuned` have `--runs` turns too, and `counts` always has five.
- * - `lasting` needs root, iproute2, nftables and strace. Each case has `--runs` turns, and is measured for `--fault-seconds`. `--jobs`
- *   cases run at the same time, by default one per processor. `lasting: model` compares ceph-mon with the control of `make sweep`, once.
+ * - `quorum`: the start, loads of `--seconds` each, and memory. `commands`: how long writes stop when monitors fail. In
+ *   these tables the programs take `--runs` turns, and each figure is the median.
+ * - `model` compares ceph-mon with the control of `make sweep`, once. It needs root, iproute2, nftables and strace. `--jobs` cases run at
+ *   the same time, by default one per processor.
  * - `pause`, the pauses of I/O (`--rows 'pause, short.*MDS'`), also needs Ceph 20. Each of its `--trials` takes about 35 minutes,
  *   divided by the `--jobs` rows that run at the same time. A row has three clusters, and their daemons lengthen the short pauses of others.
  */
@@ -27,29 +25,16 @@ import {
   CONTENDERS,
   implementationOf,
   PUBLISHED_TURNS_MIN,
-  runConcurrently,
   settingsOf,
   takeTurns,
 } from './contender.ts'
-import { printCounts } from './counts.ts'
-import { ETCD_ROWS, measureEtcd } from './etcd.ts'
-import { etcdVersion } from './etcd-cluster.ts'
 import { FAILOVER_ROWS } from './failover.ts'
 import { leaveFigures, type Table } from './figures.ts'
-import { MODEL_ROWS, printModel } from './lasting/model.ts'
-import { LASTING_ROWS, printLastingFaults } from './lasting/table.ts'
 import { load, rateText } from './load.ts'
 import { MEMORY_ROWS } from './memory.ts'
+import { MODEL_ROWS, printModel } from './model/table.ts'
 import { choosePauseRows, pauseRows, printPauseRows } from './pause/table.ts'
-import {
-  type Cell,
-  type Column,
-  cpuMsOf,
-  diskBytesDuring,
-  IMPLEMENTATIONS,
-  printComparison,
-  type Row,
-} from './report.ts'
+import { type Cell, cpuMsOf, diskBytesDuring, printComparison, type Row } from './report.ts'
 import { medianCell } from './runs.ts'
 import { countProblem, exitOnProblem, onlyProblem, PROGRAMS, rowsProblem } from './selection.ts'
 
@@ -62,7 +47,6 @@ const { values: options } = parseArgs({
     rows: { type: 'string', default: '' },
     runs: { type: 'string', default: '1' },
     seconds: { type: 'string', default: '5' },
-    'fault-seconds': { type: 'string', default: '30' },
     trials: { type: 'string', default: '10' },
     jobs: { type: 'string', default: String(availableParallelism()) },
   },
@@ -146,44 +130,17 @@ const startRow: Row = {
   },
 }
 
-/** An idle monitor releases memory about this often, which would dominate a shorter period, or be missing from it. */
-const IDLE_S = 120
-/** After this time leases are rare, and V8 has collected the garbage of the start, which it does after 25 to 40 s. */
-const REST_S = 60
-
-/** Processor time of the busiest monitor in an idle quorum that has settled. */
-const idleRow: Row = {
-  title: 'idle: CPU of the busiest monitor',
-  target: '<= 2 x',
-  measure: async (cluster) => {
-    await sleep(REST_S * 1000)
-    const before = cluster.names.map((name) => cpuMsOf(cluster, name))
-    await sleep(IDLE_S * 1000)
-    const each = cluster.names.map((name, i) => (cpuMsOf(cluster, name) - (before[i] ?? 0)) / IDLE_S)
-    return { text: `${Math.max(...each).toFixed(1)} ms/s`, figure: Math.max(...each) }
-  },
-}
-
 /** Rows that are measured on one quorum, in this order, after its start. */
 interface Part {
-  /** The name for `--rows` and for `make pages`. */
-  readonly table: string
   readonly heading: string
   readonly monitors: number
-  /** The quorums need so little CPU time that they can run at the same time. */
-  readonly isConcurrent?: true
   /** Each row depends on the one before, so all are measured if one is chosen. */
   readonly isWhole?: true
-  /** Further lines of ceph.conf, for all monitors. */
-  readonly settings?: readonly string[]
   readonly rows: readonly Row[]
 }
 
-const MEMORY_PART = { heading: 'memory of the leader and two peons', monitors: 3, isWhole: true } as const
-
 const PARTS: readonly Part[] = [
   {
-    table: 'quorum',
     heading: 'a quorum of 3',
     monitors: 3,
     rows: [
@@ -197,7 +154,6 @@ const PARTS: readonly Part[] = [
     ],
   },
   {
-    table: 'quorum',
     heading: 'one monitor',
     monitors: 1,
     rows: [
@@ -205,21 +161,7 @@ const PARTS: readonly Part[] = [
       rateRow('reads (mon stat)', 'read', 16, '>= 1.5 x'),
     ],
   },
-  { ...MEMORY_PART, table: 'quorum', rows: MEMORY_ROWS.early },
-  {
-    // By default, Ceph collects the changes of a map for a second before it proposes them.
-    table: 'tuned',
-    heading: 'a quorum of 3, proposal delays of 1 ms',
-    monitors: 3,
-    settings: ['paxos propose interval = 0.001', 'paxos min wait = 0.001'],
-    rows: [
-      rateRow('tuned: writes', 'write', 128),
-      rateRow('tuned: pool creations', 'pool', 1),
-      rateRow('tuned: pool creations', 'pool', 16),
-    ],
-  },
-  { table: 'idle', heading: 'an idle quorum of 3', monitors: 3, isConcurrent: true, rows: [idleRow] },
-  { ...MEMORY_PART, table: 'memory', rows: MEMORY_ROWS.late },
+  { heading: 'memory of the leader and two peons', monitors: 3, isWhole: true, rows: MEMORY_ROWS },
 ]
 
 const namesOf = (table: string, title: string): readonly string[] => [title, `${table}: ${title}`]
@@ -227,15 +169,14 @@ const isChosen = (table: string, title: string): boolean =>
   namesOf(table, title).some((name) => new RegExp(options.rows).test(name))
 
 exitOnProblem(
-  ...(['fault-seconds', 'jobs', 'trials', 'runs'] as const).map((name) => countProblem(name, options[name])),
-  onlyProblem(options.only, [...ALL_CONTENDERS, 'etcd']),
+  ...(['jobs', 'trials', 'runs'] as const).map((name) => countProblem(name, options[name])),
+  onlyProblem(options.only, ALL_CONTENDERS),
   rowsProblem(options.rows, [
-    ...PARTS.flatMap(({ table, rows }) => rows.flatMap(({ title }) => namesOf(table, title))),
-    ...FAILOVER_ROWS.flatMap(({ title }) => [...namesOf('commands', title), `busy: ${title}`]),
-    ...['counts', ...pauseRows(options.rows), ...LASTING_ROWS, ...MODEL_ROWS],
-  ])?.concat(
-    `\nThese benchmarks are selected by their whole names: ${[...PROGRAMS.keys()].sort().join(', ')}`,
-  ),
+    ...PARTS.flatMap(({ rows }) => rows.flatMap(({ title }) => namesOf('quorum', title))),
+    ...FAILOVER_ROWS.flatMap(({ title }) => namesOf('commands', title)),
+    ...pauseRows(options.rows),
+    ...MODEL_ROWS,
+  ])?.concat(`\nThese benchmarks are selected by their whole names: ${PROGRAMS.join(', ')}`),
 )
 
 // Pools of one placement group: thousands of them must not run into a limit meant for full disks.
@@ -249,7 +190,7 @@ const measureMonitors = async (
   const cluster = makeQuorum(
     FIRST_PORT + 10 * CONTENDERS.indexOf(contender),
     Array.from({ length: part.monitors }, () => implementationOf(contender)),
-    [...SETTINGS, ...settingsOf(contender), ...(part.settings ?? [])],
+    [...SETTINGS, ...settingsOf(contender)],
   )
   try {
     const cells: Cell[] = []
@@ -263,86 +204,31 @@ const measureMonitors = async (
   }
 }
 
-const measure = async (
-  column: Column,
-  part: Part,
-  rows: readonly Row[],
-): Promise<readonly (Cell | undefined)[]> => {
-  if (column !== 'etcd') return measureMonitors(column, part, rows)
-  const cells = []
-  for (const { title } of rows)
-    cells.push(await measureEtcd(FIRST_PORT + 200, title, Number(options.seconds)))
-  return cells
-}
-
 const runs = Number(options.runs)
-const isWanted = (column: Column): boolean => (options.only ?? column) === column
+const isWanted = (column: Contender): boolean => (options.only ?? column) === column
 const contenders = CONTENDERS.filter(isWanted)
 
-/** A column for etcd, if it has one of the chosen rows of the table. */
-const etcdColumn = (table: string, rows: readonly Pick<Row, 'title'>[]): readonly Column[] => {
-  const hasRow = ETCD_ROWS.some(
-    ({ title }) => isChosen(table, title) && rows.some((row) => row.title === title),
-  )
-  if (!hasRow || !isWanted('etcd')) return []
-  if (etcdVersion() !== undefined) return ['etcd']
-  process.stderr.write("etcd is not measured: it is not in PATH. Debian's package is etcd-server\n")
-  if (options.only === 'etcd') process.exitCode = 1
-  return []
-}
-
 const printPart = async (part: Part): Promise<readonly Table[]> => {
-  const matching = part.rows.filter(({ title }) => isChosen(part.table, title))
+  const matching = part.rows.filter(({ title }) => isChosen('quorum', title))
   const chosen = part.isWhole && matching.length > 0 ? part.rows : matching
-  const columns = [...contenders, ...etcdColumn(part.table, chosen)]
-  if (chosen.length === 0 || columns.length === 0) return []
+  if (chosen.length === 0 || contenders.length === 0) return []
   const rows = [startRow, ...chosen]
-  const results = await (part.isConcurrent ? runConcurrently : takeTurns)(columns, runs, (column) =>
-    measure(column, part, rows),
-  )
+  const results = await takeTurns(contenders, runs, (column) => measureMonitors(column, part, rows))
   // The start is shown once for each number of monitors.
   const from = part === PARTS.find(({ monitors }) => monitors === part.monitors) ? 0 : 1
   const medians = [...results].map(([column, turns]) => {
     const byRow = rows.map((_, i) => turns.flatMap((cells) => cells[i] ?? []))
-    return [
-      column,
-      byRow.slice(from).map((cells) => (cells.length === 0 ? undefined : medianCell(cells))),
-    ] as const
+    return [column, byRow.slice(from).map(medianCell)] as const
   })
   return [printComparison(part.heading, rows.slice(from), new Map(medians))]
 }
 
-for (const table of new Set(PARTS.map((part) => part.table))) {
-  const parts = PARTS.filter((part) => part.table === table)
-  const tables: Table[] = []
-  for (const part of parts) tables.push(...(await printPart(part)))
-  const isComplete = parts.every(({ rows }) => rows.every(({ title }) => isChosen(table, title)))
-  if (isComplete && runs >= PUBLISHED_TURNS_MIN && options.only === undefined) leaveFigures(table, tables)
-}
+const tables: Table[] = []
+for (const part of PARTS) tables.push(...(await printPart(part)))
+const isComplete = PARTS.every(({ rows }) => rows.every(({ title }) => isChosen('quorum', title)))
+if (isComplete && runs >= PUBLISHED_TURNS_MIN && options.only === undefined) leaveFigures('quorum', tables)
 
-const counted = IMPLEMENTATIONS.filter((name) => contenders.includes(name))
-if (counted.length > 0 && new RegExp(options.rows).test('counts')) {
-  const table = await printCounts(FIRST_PORT + 50, counted)
-  if (options.only === undefined) leaveFigures('counts', [table])
-}
-
-await printCommandPauses(
-  'commands',
-  (title) => isChosen('commands', title),
-  [...ALL_CONTENDERS.filter(isWanted), ...etcdColumn('commands', FAILOVER_ROWS)],
-  runs,
-)
-// A pattern such as 'killed' must not start the busy loops.
-if (options.rows === '' || options.rows.includes('busy'))
-  await printCommandPauses('busy', (title) => isChosen('busy', title), ALL_CONTENDERS.filter(isWanted), runs)
-
-await printLastingFaults({
-  only: options.only,
-  rows: options.rows,
-  seconds: Number(options['fault-seconds']),
-  turns: runs,
-  jobs: Number(options.jobs),
-})
+await printCommandPauses((title) => isChosen('commands', title), ALL_CONTENDERS.filter(isWanted), runs)
 
 if ((options.only ?? 'real') === 'real') await printModel(options.rows, Number(options.jobs))
 

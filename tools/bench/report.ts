@@ -9,13 +9,11 @@ import type { Table } from './figures.ts'
 
 export const IMPLEMENTATIONS: readonly Implementation[] = ['ours', 'real']
 
-export type Column = Contender | 'etcd'
-export const TITLES: Readonly<Record<Column, string>> = {
+export const TITLES: Readonly<Record<Contender, string>> = {
   ours: 'Monclave',
   'short-silence': 'Monclave, short silence',
   real: 'ceph-mon 16.2.15',
   'short-lease': 'ceph-mon 16.2.15, short lease',
-  etcd: 'etcd',
 }
 
 /** A measurement as text, and the number in it that is compared with the other implementation's. */
@@ -113,10 +111,10 @@ export const printTable = (columns: readonly (readonly string[])[]): Table => {
 export const printComparison = (
   heading: string,
   rows: readonly Omit<Row, 'measure'>[],
-  measured: ReadonlyMap<Column, readonly (Cell | undefined)[]>,
+  measured: ReadonlyMap<Contender, readonly (Cell | undefined)[]>,
 ): Table => {
   const ratio = (i: number): string => {
-    const figuresOf = (column: Column) => measured.get(column)?.[i]?.figure ?? []
+    const figuresOf = (column: Contender) => measured.get(column)?.[i]?.figure ?? []
     const others = [figuresOf('real'), figuresOf('short-lease')].flat()
     const best = rows[i]?.isRate ? Math.max(...others) : Math.min(...others)
     const is = others.length === 0 ? NaN : (measured.get('ours')?.[i]?.figure ?? NaN) / best

@@ -2,27 +2,8 @@
 
 const EXIT_USAGE = 2
 
-/** The benchmarks that are programs of their own, and their files relative to this directory. */
-export const PROGRAMS: ReadonlyMap<string, string> = new Map([
-  ...[
-    'cluster',
-    'costs',
-    'daily',
-    'disaster',
-    'fixture',
-    'library',
-    'map',
-    'page',
-    'soak',
-    'steps',
-    'store',
-    'trace',
-    'watch',
-  ].map((name) => [name, `${name}.ts`] as const),
-  ['lease', 'short-lease.ts'],
-  ['recorder', '../replay/cost.ts'],
-  ['whatif', '../whatif/bench.ts'],
-])
+/** The benchmarks that are programs of their own, each in a file of its name. */
+export const PROGRAMS: readonly string[] = ['costs', 'daily', 'disaster', 'fixture', 'soak', 'steps']
 
 /** The file and the arguments for a command line of `make bench`, whose first `--rows` may be `NAME` or `NAME: ROWS`. */
 export const chooseProgram = (given: readonly string[]): readonly [file: string, args: readonly string[]] => {
@@ -31,10 +12,9 @@ export const chooseProgram = (given: readonly string[]): readonly [file: string,
   )
   const at = args.indexOf('--rows')
   const [, name = '', rows] = /^(\w+)(?:: ?(.*))?$/.exec(at < 0 ? '' : (args[at + 1] ?? '')) ?? []
-  const file = PROGRAMS.get(name)
-  return file === undefined
-    ? ['quorum.ts', args]
-    : [file, [...args.slice(0, at), ...(rows === undefined ? [] : ['--rows', rows]), ...args.slice(at + 2)]]
+  if (!PROGRAMS.includes(name)) return ['quorum.ts', args]
+  const selection = rows === undefined ? [] : ['--rows', rows]
+  return [`${name}.ts`, args.toSpliced(at, 2, ...selection)]
 }
 
 /** A message if `pattern`, the value of `--rows`, is no regular expression or matches none of `titles`. */

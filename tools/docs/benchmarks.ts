@@ -103,27 +103,11 @@ export const BENCHMARKS: readonly Benchmark[] = [
 
 /** The benchmarks without a table on the page. */
 export const OTHERS: readonly (readonly [name: string, subject: string])[] = [
-  ['busy', 'the pauses of commands, beside four busy loops'],
   ['pause', 'more pauses of I/O: a lost MDS, a rolling reboot, a lost site in stretch mode'],
-  ['lasting', 'cut links, lost packets, a slow disk and a crash loop, with real processes'],
-  ['lease', 'the needless elections and waits that a short lease or silence causes'],
+  ['model', 'the model of ceph-mon in the simulated faults above, beside the real one'],
   ['disaster', 'the recovery of 1,000 simulated OSDs from a power failure'],
-  ['idle', 'the CPU time of an idle quorum'],
-  ['counts', 'frames, events, store reads and system calls per command'],
-  ["'lasting: model'", 'the model of ceph-mon, beside the real one'],
   ['soak', 'an hour under load'],
-  ['cluster', "the start of a cluster with Ceph's daemons"],
   ['costs', 'bytes written to disk, a vault’s first copy, a restore, CPU time beside daemons'],
   ['fixture', 'the start, the reset and the stop of a cluster for a test'],
-  ['library', 'the start of monitors inside a test'],
-  ['map', 'an osdmap epoch, with up to 10,000 OSDs'],
-  ['store', 'a store of 1 GB'],
   ['steps', 'the slowest event handlers when a large cluster fails'],
-  ['^memory', 'memory after 20,000 writes, and after a rest'],
-  ['tuned', 'writes and pool creations with proposal delays of 1 ms'],
-  ['watch', 'how soon the status page shows a failover'],
-  ['whatif', '`monclave whatif`, beside `osdmaptool`'],
-  ['recorder', 'the cost of `monclave_recorder`'],
-  ['trace', 'the check of a long trace'],
-  ['page', 'the page of a long trace, in Chromium'],
 ]

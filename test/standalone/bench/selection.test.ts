@@ -19,14 +19,14 @@ describe('a selection of benchmarks', () => {
 describe('the command line of `make bench`', () => {
   it('runs the benchmark that --rows names, with its rows and the other arguments', () => {
     const chosen = (...args: string[]) => chooseProgram(args).flat().join(' ')
-    assert.equal(chosen('--rows', 'store', '--only', 'ours'), 'store.ts --only ours')
+    assert.equal(chosen('--rows', 'daily', '--only', 'ours'), 'daily.ts --only ours')
     assert.equal(chosen('--osds', '9', '--rows=disaster: power'), 'disaster.ts --osds 9 --rows power')
-    assert.equal(chosen('--rows', 'lease', '--rows', 'clock'), 'short-lease.ts --rows clock')
-    assert.equal(chosen('--rows', 'lasting: five'), 'quorum.ts --rows lasting: five')
+    assert.equal(chosen('--rows', 'daily', '--rows', 'pool'), 'daily.ts --rows pool')
+    assert.equal(chosen('--rows', 'model: peon'), 'quorum.ts --rows model: peon')
     assert.equal(chosen(), 'quorum.ts')
   })
 
   it('has a program for each benchmark', () => {
-    for (const file of PROGRAMS.values()) assert.ok(existsSync(join('tools/bench', file)), file)
+    for (const name of PROGRAMS) assert.ok(existsSync(join('tools/bench', `${name}.ts`)), name)
   })
 })

@@ -1,6 +1,6 @@
 /**
  * The control: our monitor as a model of ceph-mon. It has Ceph's leases and timers, and neither heartbeats nor the pre-vote. The benchmark
- * of lasting faults compares it with the real one.
+ * `model` compares it with the real one.
  */
 import { step } from '#monitor/step.ts'
 import { asEarlierVersion } from '#tools/harness/simulated/earlier-version.ts'

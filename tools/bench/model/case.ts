@@ -1,8 +1,8 @@
 /**
- * Runs one cell of `make sweep` on three of Ceph's monitors, and prints what a client has experienced. model.ts runs it in namespaces of
+ * Runs one cell of `make sweep` on three of Ceph's monitors, and prints what a client has experienced. table.ts runs it in namespaces of
  * its own, with a temporary directory. Argument: the title of the cell.
  */
-import { spawn } from 'node:child_process'
+import { type ChildProcess, spawn } from 'node:child_process'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expectDefined } from '#base/assert.ts'
 import { leaderOfAll, wholeQuorum } from '#tools/harness/real/mon-status.ts'
@@ -11,7 +11,14 @@ import { makeQuorum } from '#tools/harness/real/quorum-cluster.ts'
 import { type Cell, cellOf, scheduleOf } from '#tools/sim/sweep/cell.ts'
 import { experienceIn, PAUSE_MS, printExperience } from '#tools/sim/sweep/waits.ts'
 import { monotonicMs, Writers } from '../writers.ts'
-import { slowSyncs } from './fault.ts'
+
+/** Makes each later fsync of a process take `ms` longer. */
+const slowSyncs = ({ pid }: ChildProcess, ms: number): void => {
+  const delay = ['--trace=fsync,fdatasync', `--inject=fsync,fdatasync:delay_exit=${ms}ms`]
+  spawn('strace', ['-f', ...delay, '-p', String(pid)], { stdio: 'ignore' }).on('exit', (code) => {
+    throw new Error(`strace has exited with ${code}`)
+  })
+}
 
 const MEMBERS = [0, 1, 2]
 const [LEADER, HEALTHY, PEON] = [0, 1, 2]

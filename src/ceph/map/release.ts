@@ -3,7 +3,7 @@
  * this program supports all of them. The rules that differ are in release-rule.ts.
  *
  * Source: ceph src/mon/mon_types.h, src/mon/Monitor.cc apply_quorum_to_compatset_features; recorded from 16.2.15, 18.2.7
- * and 20.2.4. The entries for 17, 19 and 21 come from Ceph's source, and were not tested with programs of these releases.
+ * and 20.2.4. docs/releases.md says how each release is tested.
  */
 import { expectDefined } from '#base/assert.ts'
 import {

@@ -1,6 +1,7 @@
 /** Tests that the files and TLA+ operators that comments cite exist, so that a rename cannot leave a stale reference. */
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { projectFiles } from '#tools/harness/project-files.ts'
 
 const files = projectFiles()
@@ -20,8 +21,12 @@ const inComments = (pattern: RegExp): readonly { path: string; match: RegExpExec
 
 describe('comments', () => {
   it('cite only source files that exist', () => {
-    const stale = inComments(/(?<![\w-])\w[\w/.-]*\.ts\b/g)
-      .filter(({ match: [cited] }) => !files.some((file) => `/${file}`.endsWith(`/${cited}`)))
+    const stale = inComments(/(?<![\w-])(?:\.\.?\/)*\w[\w/.-]*\.ts\b/g)
+      .filter(({ path, match: [cited] }) =>
+        cited.startsWith('.')
+          ? !files.includes(join(dirname(path), cited))
+          : !files.some((file) => `/${file}`.endsWith(`/${cited}`)),
+      )
       .map(({ path, match }) => `${path}: ${match[0]}`)
     assert.deepEqual(stale, [])
   })

@@ -1,4 +1,4 @@
-/** Short runs of one fault each, for the limits and branches that the few seeds of random-fault.test.ts may not reach. */
+/** Short runs of one fault each, for the limits and branches that the few seeds of random-fault.test.cpu.ts may not reach. */
 import assert from 'node:assert/strict'
 import { Random } from '#tools/harness/random.ts'
 import type { Point } from '#tools/sim/coverage.ts'

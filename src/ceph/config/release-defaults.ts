@@ -1,6 +1,6 @@
 /** Options with the defaults of the cluster's release. `Options` itself has the defaults of release 16. */
 import { Memo, memoizeByValue } from '#base/memo.ts'
-import { RELEASE } from '../codec/type/release.ts'
+import { SINCE } from '../map/release-rule.ts'
 import { OPTIONS, optionsForRelease } from './option.ts'
 import type { Options } from './options.ts'
 
@@ -28,7 +28,7 @@ export const optionsOfRelease = (options: Options, release: number): Options => 
  * Source: `config diff` of ceph-mon 17.2.9 and 18.2.7.
  */
 export const withStartupValues = (options: Options, release: number): Options => {
-  if (release < RELEASE.quincy) return options
+  if (release < SINCE.startupValues) return options
   const host = options.string('host') === '' ? [['host', options.identity.host] as const] : []
   return options.withAll('override', host).options.withAll('default', [['rbd_qos_exclude_ops', '0']]).options
 }
@@ -47,6 +47,6 @@ const changedDefaults = memoizeByValue(
         ? []
         : [[name, text] as const]
     })
-    return release >= RELEASE.reef ? [...defaults, ...SYSLOG_LEVEL_DEFAULT] : defaults
+    return release >= SINCE.oneClusterLogLevel ? [...defaults, ...SYSLOG_LEVEL_DEFAULT] : defaults
   },
 )

@@ -1,5 +1,5 @@
 /**
- * The behaviours of maps and services that depend on the cluster's release, each with the first release that has it. The commands
+ * The behaviours that depend on the cluster's release, each with the first release that has it. The commands
  * and arguments of a release are marked in their definitions instead; see service/command/release-range.ts.
  *
  * Each release behaves as its newest tag: 16.2.15, 17.2.9, 18.2.8, 19.2.9, 20.2.6 and 21.2.2. `make differential` checks the entries.
@@ -56,6 +56,14 @@ export const SINCE = {
   starFsFlag: RELEASE.quincy,
   /** The dump of a file system names its flags. */
   namedFsFlags: RELEASE.quincy,
+  /** A monitor sets the options `host` and `rbd_qos_exclude_ops` at its start. */
+  startupValues: RELEASE.quincy,
+  /** The mgrmap lists the always-on modules of each release from Octopus on. */
+  alwaysOnFromOctopus: RELEASE.quincy,
+  /** Command descriptions have JSON booleans, not strings. */
+  booleansInSignatures: RELEASE.quincy,
+  /** The health check OSD_FILESTORE exists. */
+  filestoreCheck: RELEASE.quincy,
 
   // Reef
   /** A pool name that begins with a dot needs confirmation. */
@@ -88,6 +96,26 @@ export const SINCE = {
   repeatedFeatureText: RELEASE.reef,
   /** The tiebreaker ignores election proposals from a site that is down. */
   tiebreakerIgnoresLostSite: RELEASE.reef,
+  /** A data directory records which version created it, and when. */
+  createdByFiles: RELEASE.reef,
+  /** mon_cluster_log_level alone filters the cluster log. */
+  oneClusterLogLevel: RELEASE.reef,
+  /** The error for an MDS capability with an unparsed grant blames its flags. */
+  mdsFlagsError: RELEASE.reef,
+  /** The summary of a monmap names the disallowed leaders. */
+  disallowedLeadersInSummary: RELEASE.reef,
+  /** `config diff` prints null for a number that is not finite. */
+  nullInConfigDiff: RELEASE.reef,
+  /** `connection scores dump` prints lists as arrays. */
+  scoreArrays: RELEASE.reef,
+  /** `mon_status` has the uptime. */
+  monUptime: RELEASE.reef,
+  /** `mon ok-to-stop` names unknown monitors. */
+  okToStopNamesUnknown: RELEASE.reef,
+  /** osd_pool_default_crimson creates pools for crimson OSDs. */
+  crimsonPools: RELEASE.reef,
+  /** `mon enable-msgr2` reports that nothing was left to do. */
+  repeatedMsgr2Text: RELEASE.reef,
 
   // Reef, from 18.2.8 on
   /** `fs rm` warns of snapshot schedules. */
@@ -144,6 +172,10 @@ export const SINCE = {
   cipherChecks: RELEASE.squid,
   /** Erasure code profiles store their numbers of failure domains. */
   storedDomainCounts: RELEASE.squid,
+  /** A monmap can have a cipher policy, and OSDs can use keys of type aes256k. */
+  cipherPolicy: RELEASE.squid,
+  /** The health check OSD_FILESTORE is gone. */
+  withoutFilestoreCheck: RELEASE.squid,
 
   // Tentacle
   /** The devices below all `take` steps of a rule have shares of one total. */
@@ -174,6 +206,22 @@ export const SINCE = {
   jerasureDefaults: RELEASE.tentacle,
   /** `mds fail` and `fs fail` look only at the warnings of the daemons that they fail. */
   failedMdsOnly: RELEASE.tentacle,
+  /** A cluster gets a cipher policy without being asked. */
+  defaultCipherPolicy: RELEASE.tentacle,
+  /** The error for the flags of an MDS capability has other words. */
+  rewordedMdsFlagsError: RELEASE.tentacle,
+  /** An audit line has no brackets around its command. */
+  bareAuditCommand: RELEASE.tentacle,
+  /** `status` says that stretch mode is enabled. */
+  stretchModeInStatus: RELEASE.tentacle,
+  /** `status` names the leader. */
+  leaderInStatus: RELEASE.tentacle,
+  /** `report` has the versions of the log and of the statistics, and the unavailable PGs. */
+  longerReport: RELEASE.tentacle,
+  /** A service without health checks stores an empty map of them. */
+  emptyHealthStored: RELEASE.tentacle,
+  /** `mon add` prints all fields of the new monitor. */
+  detailedMonAdd: RELEASE.tentacle,
 
   // Umbrella
   /** Pools have shard counts, a shard mapping, and the flags `split_reads` and `supports_omap`, once require_osd_release allows it. */
@@ -192,4 +240,6 @@ export const SINCE = {
   automaticTiebreaker: RELEASE.umbrella,
   /** The JSON of `status` names the managers. */
   managerNamesInStatus: RELEASE.umbrella,
+  /** The audit line of a finished command has no brackets around it either. */
+  bareFinishedCommand: RELEASE.umbrella,
 } as const

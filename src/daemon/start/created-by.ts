@@ -9,8 +9,8 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { RELEASE } from '#ceph/codec/type/release.ts'
 import { printUtimeZ, utimeOfMs } from '#ceph/codec/type/utime.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
 import { printVersion, type ReleaseInfo } from '#ceph/map/release.ts'
 import { trySystemCall } from '#io/os/system-error.ts'
 
@@ -21,7 +21,7 @@ export const createdByFiles = (
   releaseInfo: ReleaseInfo,
   nowMs: number,
 ): readonly (readonly [string, string])[] =>
-  releaseInfo.release < RELEASE.reef
+  releaseInfo.release < SINCE.createdByFiles
     ? []
     : [
         ['ceph_version_when_created', `${printVersion(releaseInfo)}\n`],

@@ -14,6 +14,7 @@ import { parseVersion, pointFeaturesOfVersion } from '#ceph/map/ceph-version.ts'
 import { NEW_CIPHERS, UPGRADED_CIPHERS } from '#ceph/map/mon-map/cipher-policy.ts'
 import { MON_FEATURE } from '#ceph/map/mon-map/mon-feature.ts'
 import type { MonMap } from '#ceph/map/mon-map/mon-map.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
 import { releaseOfCluster } from '#ceph/map/release.ts'
 
 /** The setting with which the operator has chosen a version of Ceph without aes256k; undefined if there is none. */
@@ -21,7 +22,7 @@ const olderChoice = (release: number, options: Options): string | undefined => {
   const version = parseVersion(options.string('monclave_ceph_version'))?.version
   if (version !== undefined && (pointFeaturesOfVersion(version) & MON_FEATURE.cephxAes256k) === 0n)
     return release < RELEASE.tentacle || version.startsWith('20.') ? `Ceph ${version}` : undefined
-  return release < RELEASE.squid && options.levelOf('monclave_release') !== 'default'
+  return release < SINCE.cipherPolicy && options.levelOf('monclave_release') !== 'default'
     ? `monclave_release ${options.string('monclave_release')}`
     : undefined
 }
@@ -43,7 +44,7 @@ export const withCiphersForKeys = (
       `the keyring has keys of type aes256k, which ${choice} does not support: create them with 'ceph-authtool --key-type aes', or choose a newer release`,
     )
   const ciphers = types.has(CRYPTO_TYPE.aes) ? UPGRADED_CIPHERS : NEW_CIPHERS
-  if (release >= RELEASE.squid) return E.right({ ...monmap, ciphers })
+  if (release >= SINCE.cipherPolicy) return E.right({ ...monmap, ciphers })
   // The oldest release that fits, because a release can only rise.
   warn(
     'the keyring has keys of type aes256k, so a new cluster gets release squid; monclave_release chooses a newer one',

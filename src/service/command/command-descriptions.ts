@@ -8,7 +8,7 @@
 import type { Json } from '#base/json.ts'
 import { withEntry } from '#base/ordered.ts'
 import type { MonCommand } from '#ceph/codec/type/mon-command.ts'
-import { RELEASE } from '#ceph/codec/type/release.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
 import { parameterEntries, parseSignature, type Parameter } from './command-signature.ts'
 import { flagSpellingOf } from './consent.ts'
 
@@ -63,7 +63,7 @@ const signatureJson = (
   { knowsBool = true, knowsPositional = true }: ClientSupport = {},
 ): Json => {
   // Release 16 writes `req` as a string, spelled as in Ceph's sources, typos included.
-  const usesJsonBooleans = release >= RELEASE.quincy && knowsPositional
+  const usesJsonBooleans = release >= SINCE.booleansInSignatures && knowsPositional
   return parseSignature(signature).parts.map((part) => {
     if (typeof part === 'string') return part
     const entries = parameterEntries(knowsBool ? part : withoutBool(part))

@@ -19,6 +19,7 @@ import {
 } from '#ceph/config/option.ts'
 import { APPLIED_STARTUP_OPTIONS } from '#ceph/config/options.ts'
 import { parseVersion } from '#ceph/map/ceph-version.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
 import { channelValuesOf, FACILITIES, SEVERITY_BY_NAME } from '../log/channel-setting.ts'
 import { NEW_POLICY_NOTICE } from '../monmap/ciphers.ts'
 
@@ -125,7 +126,7 @@ const releaseNotice = (text: string): string | undefined => {
   return (
     `once all monitors have monclave_release ${text}, an older cluster can rise to that release at any later election, as soon as its ` +
     "OSDs allow it. This cannot be undone, not even by removing the option, and excludes Ceph's older monitors." +
-    (release >= RELEASE.tentacle ? ` ${NEW_POLICY_NOTICE}` : '')
+    (release >= SINCE.defaultCipherPolicy ? ` ${NEW_POLICY_NOTICE}` : '')
   )
 }
 

@@ -5,14 +5,16 @@
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::check_for_filestore_osds; 18.2.7 has the check, 20.2.4 does not.
  */
 import { HEALTH, type HealthCheck, type HealthCheckMap } from '#ceph/codec/type/health.ts'
-import { RELEASE } from '#ceph/codec/type/release.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
 import type { Context } from '../contract.ts'
 import { storedHealth } from './gather.ts'
 
 const CODE = 'OSD_FILESTORE'
 
 export const warnsOfFilestore = ({ release, options }: Context): boolean =>
-  (release === RELEASE.quincy || release === RELEASE.reef) && options.bool('mon_warn_on_filestore_osds')
+  release >= SINCE.filestoreCheck &&
+  release < SINCE.withoutFilestoreCheck &&
+  options.bool('mon_warn_on_filestore_osds')
 
 /** Returns the previous leader's count of Filestore OSDs. A new leader uses this count until it has read the metadata of all OSDs. */
 export const filestoreCountOf = (checks: HealthCheckMap): number => Number(checks.get(CODE)?.count ?? 0n)

@@ -11,9 +11,9 @@ import { entryOf, type KeyEntry } from '#ceph/auth/entity-auth.ts'
 import { MON_ENTITY } from '#ceph/auth/key-server.ts'
 import { CRYPTO_TYPE } from '#ceph/codec/type/crypto-type.ts'
 import { ENTITY_TYPE, type EntityName, printEntityName } from '#ceph/codec/type/entity-name.ts'
-import { RELEASE } from '#ceph/codec/type/release.ts'
 import { ERRNO } from '#ceph/errno.ts'
 import type { CipherPolicy } from '#ceph/map/mon-map/cipher-policy.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
 import { done, failed } from '../command/reply.ts'
 import type { CommandReply, Context, Session } from '../contract.ts'
 import { printSender } from '../message/sender.ts'
@@ -27,7 +27,7 @@ function* allKeys({ services, monKeyring }: Context): Generator<KeyEntry> {
 }
 
 const checkServiceCipher = ({ services }: Context): CommandReply => {
-  const tooOld = osdReleases(services.osdmap.map).filter(({ release }) => release < RELEASE.squid)
+  const tooOld = osdReleases(services.osdmap.map).filter(({ release }) => release < SINCE.cipherPolicy)
   return tooOld.length === 0
     ? done()
     : failed(

@@ -5,8 +5,8 @@
  * Source: ceph src/mon/PaxosService.h put_version, put_last_committed, put_version_full, put_version_latest_full.
  */
 import { encodeHealthCheckMap, type HealthCheckMap } from '#ceph/codec/type/health.ts'
-import { RELEASE } from '#ceph/codec/type/release.ts'
 import { toBytes } from '#ceph/codec/writer.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
 import { put, putU64, type Op } from '#ceph/store/transaction.ts'
 import type { ServiceName, Context } from '../contract.ts'
 
@@ -40,7 +40,7 @@ export const putHealth = (service: ServiceName, checks: HealthCheckMap): Op =>
 
 /** `putHealth` for a service without health checks: an empty map from release 20 on, nothing before. */
 export const putNoHealth = ({ release }: Context, service: ServiceName): readonly Op[] =>
-  release >= RELEASE.tentacle ? [putHealth(service, new Map())] : []
+  release >= SINCE.emptyHealthStored ? [putHealth(service, new Map())] : []
 
 /**
  * Whether the next proposal stashes a full copy of the committed state: none exists, the last one is about to be

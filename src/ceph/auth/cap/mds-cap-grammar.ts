@@ -9,6 +9,7 @@
  * Source:  ceph src/mds/MDSAuthCaps.cc MDSCapParser.
  */
 import { RELEASE } from '#ceph/codec/type/release.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
 import { fsName, grantList, optionalNetwork, spaces, quotedOrEmpty, word } from './cap-grammar.ts'
 import {
   alt,
@@ -106,9 +107,9 @@ export const checkMdsCap = (
   const parsed = parsePhrase<unknown>(allowsAnyRestrictions ? relaxedCap : strictCap, text)
   if (parsed._tag === 'Parsed') return undefined
   // Since release 18, Ceph blames the flags whenever a whole grant is left unparsed.
-  if (release < RELEASE.reef || !parsed.rest.includes('allow'))
+  if (release < SINCE.mdsFlagsError || !parsed.rest.includes('allow'))
     return `mds capability parse failed, stopped at '${parsed.rest}' of '${text}'`
-  return release < RELEASE.tentacle
+  return release < SINCE.rewordedMdsFlagsError
     ? "Permission flags in MDS caps must start with 'r' or 'rw' or be '*' or 'all'"
     : "Permission flags in MDS capability string must be '*' or 'all' or must start with 'r'"
 }

@@ -108,7 +108,7 @@ const ALWAYS_ON_UNTIL_PACIFIC: MgrMap['alwaysOnModules'] = new Map([
 
 /** The always-on modules by release, as a monitor of `release` lists them. Source: ceph src/mon/MgrMonitor.cc always_on_modules. */
 export const alwaysOnModulesOf = (release: number): MgrMap['alwaysOnModules'] =>
-  release <= RELEASE.pacific
+  release < SINCE.alwaysOnFromOctopus
     ? ALWAYS_ON_UNTIL_PACIFIC
     : new Map(
         Array.from({ length: release - RELEASE.octopus + 1 }, (_, i) => [

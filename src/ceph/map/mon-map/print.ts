@@ -4,8 +4,9 @@ import type { JsonRecord } from '#base/json.ts'
 import { byBytes, byNumber, sortedEntries } from '#base/ordered.ts'
 import { printAddrvec } from '#ceph/codec/type/entity-addr.ts'
 import { addrvecJson, legacyAddrText } from '#ceph/codec/type/entity-addr-json.ts'
-import { RELEASE, releaseName } from '#ceph/codec/type/release.ts'
+import { releaseName } from '#ceph/codec/type/release.ts'
 import { printUtime, printUtimeColon, printUtimeZ } from '#ceph/codec/type/utime.ts'
+import { SINCE } from '../release-rule.ts'
 import type { CipherPolicy } from './cipher-policy.ts'
 import { monFeatureNames } from './mon-feature.ts'
 import type { MonInfo, MonMap } from './mon-map.ts'
@@ -80,7 +81,9 @@ export const printMonMapSummary = (map: MonMap): string => {
     ([name, mon]) => `${name}=${printAddrvec(mon.publicAddrs)}`,
   )
   const disallowedText =
-    map.minMonRelease >= RELEASE.reef ? ` disallowed_leaders: {${joinNames(map.disallowedLeaders)}}` : ''
+    map.minMonRelease >= SINCE.disallowedLeadersInSummary
+      ? ` disallowed_leaders: {${joinNames(map.disallowedLeaders)}}`
+      : ''
   const removedRanks = [...map.removedRanks].join(',')
   return `e${map.epoch}: ${map.mons.size} mons at {${mons.join(',')}} removed_ranks: {${removedRanks}}${disallowedText}`
 }

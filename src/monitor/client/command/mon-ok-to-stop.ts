@@ -1,7 +1,7 @@
 /** `mon ok-to-stop <name>…`: whether the other monitors would still have a quorum. */
-import { RELEASE } from '#ceph/codec/type/release.ts'
 import { ERRNO } from '#ceph/errno.ts'
 import { minQuorum } from '#ceph/map/mon-map/rank.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
 import { quorumNames } from '#monitor/operator/status/mon-status.ts'
 import { done, failed } from '#service/command/reply.ts'
 import { monitorCommand } from './monitor-command.ts'
@@ -13,7 +13,8 @@ export const monOkToStop = monitorCommand({
   perms: 'r',
   run: (state, { release }, { args: { ids }, fields }) => {
     if (!fields.has('ids')) return failed(ERRNO.EINVAL, 'unrecognized command')
-    const unknownNames = release < RELEASE.reef ? [] : ids.filter((name) => !state.monmap.mons.has(name))
+    const unknownNames =
+      release < SINCE.okToStopNamesUnknown ? [] : ids.filter((name) => !state.monmap.mons.has(name))
     if (unknownNames.length > 0) return done(`invalid mon(s) specified: [${unknownNames.join(',')}]`)
     const remaining = quorumNames(state).filter((name) => !ids.includes(name))
     return remaining.length < minQuorum(state.monmap.ranks.length)

@@ -4,7 +4,6 @@ import { byBigint, byNumber, sortedEntries } from '#base/ordered.ts'
 import { mapWorkResult } from '#base/work.ts'
 import { crc32c } from '#ceph/codec/crc32c.ts'
 import { type PgId, printPgId } from '#ceph/codec/type/pg.ts'
-import { RELEASE } from '#ceph/codec/type/release.ts'
 import { printUtime, utimeOfMs } from '#ceph/codec/type/utime.ts'
 import { uuidOfBytes, UUID_ZERO } from '#ceph/codec/type/uuid.ts'
 import { crushMapJson } from '#ceph/map/crush/dump.ts'
@@ -12,6 +11,7 @@ import { monMapJson } from '#ceph/map/mon-map/print.ts'
 import { osdMapDump } from '#ceph/map/osd-map/dump.ts'
 import type { OsdMap } from '#ceph/map/osd-map/osd-map.ts'
 import { digestJson } from '#ceph/map/pg-map-digest/dump.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
 import type { StoreWork } from '#ceph/store/long-range.ts'
 import { ownRelease } from '#monitor/core/release.ts'
 import { longReply, longStructured } from '#service/command/long-reply.ts'
@@ -125,7 +125,7 @@ export const report = monitorCommand({
           last_committed: stored.lastCommitted,
           last_pn: stored.lastPn,
         },
-        ...(release >= RELEASE.tentacle ? tentacleFieldsJson(state.services) : {}),
+        ...(release >= SINCE.longerReport ? tentacleFieldsJson(state.services) : {}),
       }
     }
     return longReply(

@@ -8,7 +8,7 @@
  */
 import { printAddrvec } from '#ceph/codec/type/entity-addr.ts'
 import { printEntityName, printEntityNumber } from '#ceph/codec/type/entity-name.ts'
-import { RELEASE } from '#ceph/codec/type/release.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
 import type { Command, ParsedCommand, Request } from '#service/contract.ts'
 import { claimToShow } from '#service/message/sender.ts'
 import { isSecretCommand, mayHoldSecret } from './secret-argument.ts'
@@ -28,7 +28,7 @@ const auditSource = ({ session }: Request): string => {
 
 /** Formats sender and command: `from='…' entity='…' cmd=[{"prefix": …}]`. Ceph 20.2.4 omits the brackets and appends a space. */
 export const auditSubject = (request: Request, release: number): string =>
-  `${auditSource(request)}cmd=${release >= RELEASE.tentacle ? `${textOf(request)} ` : `[${textOf(request)}]`}`
+  `${auditSource(request)}cmd=${release >= SINCE.bareAuditCommand ? `${textOf(request)} ` : `[${textOf(request)}]`}`
 
 // Truncates text for the audit log. Every monitor stores the line, so an unauthorized client could otherwise fill their disks.
 // The characters are copied, because a slice would keep the whole text in memory.
@@ -43,7 +43,7 @@ const textOf = ({ command }: Request): string =>
 /** The audit line of a committed change, with only the sender for a command that always takes a secret. Ceph 21 drops the brackets here too. */
 export const auditFinishedLine = (request: Request, release: number): string => {
   const prefix = request.command?.prefix ?? ''
-  const command = release >= RELEASE.umbrella ? `${textOf(request)} ` : `[${textOf(request)}]`
+  const command = release >= SINCE.bareFinishedCommand ? `${textOf(request)} ` : `[${textOf(request)}]`
   return auditSource(request) + (isAudited(prefix) ? `cmd='${command}': finished` : '')
 }
 

@@ -2,8 +2,8 @@
 import { type Json, type JsonRecord, jsonFloat } from '#base/json.ts'
 import { byBytes, sortedEntries } from '#base/ordered.ts'
 import { printTimespan } from '#base/timespan.ts'
-import { RELEASE } from '#ceph/codec/type/release.ts'
 import { monMapSummaryJson } from '#ceph/map/mon-map/print.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
 import type { MonitorState } from '#monitor/core/state.ts'
 import type { Context, Session } from '#service/contract.ts'
 import { healthOf } from '#service/health/gather.ts'
@@ -51,13 +51,13 @@ export const printClusterStatus = (state: MonitorState, context: Context, sessio
     NAME_WIDTH_MIN,
     ...[...mgrstat.serviceMap.services.keys()].map((name) => name.length),
   )
-  const isTentacle = context.release >= RELEASE.tentacle
+  const showsStretchMode = context.release >= SINCE.stretchModeInStatus
   const spacing = ' '.repeat(width - NAME_WIDTH_MIN)
   const mds = printDaemonSummary(visibleFsMap(mdsmap.map, session))
   return [
     '  cluster:\n',
     `    id:     ${context.fsid}\n`,
-    isTentacle && context.monmap.stretchModeEnabled ? '    stretch_mode: ENABLED\n' : '',
+    showsStretchMode && context.monmap.stretchModeEnabled ? '    stretch_mode: ENABLED\n' : '',
     `    health: ${printHealth(healthOf(context), context.now, HEALTH_INDENT, HEALTH_INDENT)}\n`,
     `${SECTION_BREAK}  services:\n`,
     `    mon: ${spacing}${printMonSummary(state, context)}\n`,
@@ -82,7 +82,7 @@ const printMonSummary = (state: MonitorState, { steadyMs, release }: Context): s
   return (
     `${monmap.ranks.length} daemons, quorum ${quorumNames(state).join(',')} ` +
     `(age ${printTimespan(Math.max(0, steadyMs - quorum.sinceMs))})` +
-    (release >= RELEASE.tentacle ? ` [leader: ${monmap.ranks[quorum.leader] ?? ''}]` : '') +
+    (release >= SINCE.leaderInStatus ? ` [leader: ${monmap.ranks[quorum.leader] ?? ''}]` : '') +
     (outOfQuorum.length === 0 ? '' : `, out of quorum: ${outOfQuorum.join(', ')}`)
   )
 }

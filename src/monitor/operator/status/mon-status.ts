@@ -6,11 +6,12 @@ import { addrvecJson } from '#ceph/codec/type/entity-addr-json.ts'
 import { entityTypeName } from '#ceph/codec/type/entity-name.ts'
 import { monRequiredFeatures, releaseOfFeatures } from '#ceph/codec/type/feature.ts'
 import type { FeatureMap } from '#ceph/codec/type/feature-map.ts'
-import { RELEASE, releaseName } from '#ceph/codec/type/release.ts'
+import { releaseName } from '#ceph/codec/type/release.ts'
 import { printUtime, utimeOfMs } from '#ceph/codec/type/utime.ts'
 import { requiredMonFeatures } from '#ceph/map/mon-map/edit.ts'
 import { monFeatureNames } from '#ceph/map/mon-map/mon-feature.ts'
 import { monMapJson } from '#ceph/map/mon-map/print.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
 import { releaseOf } from '#monitor/core/context.ts'
 import type { MonitorState } from '#monitor/core/state.ts'
 import { type Instant, timeOfDayMs } from '#monitor/core/steady-clock.ts'
@@ -50,7 +51,7 @@ export const monStatusJson = (state: MonitorState, at: Instant): JsonRecord => (
   state: state.phase,
   election_epoch: state.election.epoch,
   // `uptime` is in milliseconds.
-  ...(releaseOf(state) < RELEASE.reef
+  ...(releaseOf(state) < SINCE.monUptime
     ? {}
     : { uptime: Math.max(0, Math.floor(at.steadyMs - state.config.startedMs)) }),
   quorum: state.quorum.ranks,

@@ -7,12 +7,12 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { type Json, JsonNumber } from '#base/json.ts'
-import { RELEASE } from '#ceph/codec/type/release.ts'
 import type { Setting } from '#ceph/config/argument.ts'
 import { optionNamed, optionsForRelease } from '#ceph/config/option.ts'
 import { type OptionError, type Options } from '#ceph/config/options.ts'
 import { optionsOfRelease, withStartupValues } from '#ceph/config/release-defaults.ts'
 import { ERRNO } from '#ceph/errno.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
 import { optionsOf, releaseOf } from '#monitor/core/context.ts'
 import type { MonitorState } from '#monitor/core/state.ts'
 import { failed } from '#service/command/reply.ts'
@@ -45,7 +45,7 @@ export const configDiffJson = (state: MonitorState, { format }: ParsedCommand): 
   const localOptions = withStartupValues(state.config.options, release)
   const isShown = (name: string): boolean =>
     optionsForRelease(release).has(name) || localOptions.levelOf(name) !== 'default'
-  const hasNull = release >= RELEASE.reef && /^(plain|json)/.test(format)
+  const hasNull = release >= SINCE.nullInConfigDiff && /^(plain|json)/.test(format)
   return optionsOf(state).diff(
     localOptions.changed().filter(isShown),
     hasNull ? new JsonNumber('null') : undefined,

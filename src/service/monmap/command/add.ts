@@ -10,13 +10,13 @@ import {
   withPort,
   withType,
 } from '#ceph/codec/type/entity-addr.ts'
-import { RELEASE } from '#ceph/codec/type/release.ts'
 import { printUtimeColon, utimeOfMs } from '#ceph/codec/type/utime.ts'
 import { ERRNO } from '#ceph/errno.ts'
 import { addMon, monInfo } from '#ceph/map/mon-map/edit.ts'
 import { type MonMap, MON_PORT } from '#ceph/map/mon-map/mon-map.ts'
 import { printLocation } from '#ceph/map/mon-map/print.ts'
 import { monOfAddrs } from '#ceph/map/mon-map/rank.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
 import { serviceCommand } from '#service/command/command.ts'
 import { replied, done, failed } from '#service/command/reply.ts'
 import type { CommandReply } from '#service/contract.ts'
@@ -53,7 +53,7 @@ export const monAdd = serviceCommand({
     const problem = memberProblem(context, addMon(context.monmap, newMon), name)
     if (problem !== undefined) return replied(request, failed(ERRNO.EINVAL, problem))
     const reply = done(
-      context.release < RELEASE.tentacle
+      context.release < SINCE.detailedMonAdd
         ? `adding mon.${name} at ${printAddrvec(addrs)}`
         : `adding mon.${name}(addrs ${printAddrvec(addrs)} priority 0 weight 0 crush_location ` +
             `${printLocation(crushLoc)} added ${printUtimeColon(utimeOfMs(context.now))})`,

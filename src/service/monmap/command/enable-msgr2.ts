@@ -3,11 +3,11 @@
  * Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::prepare_command.
  */
 import { ADDR_TYPE, type EntityAddrvec, portOf, withPort, withType } from '#ceph/codec/type/entity-addr.ts'
-import { RELEASE } from '#ceph/codec/type/release.ts'
 import { ERRNO } from '#ceph/errno.ts'
 import { replaceMon, requiredMonFeatures } from '#ceph/map/mon-map/edit.ts'
 import { MON_FEATURE } from '#ceph/map/mon-map/mon-feature.ts'
 import { type MonInfo, MON_PORT } from '#ceph/map/mon-map/mon-map.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
 import { serviceCommand } from '#service/command/command.ts'
 import { replied, done, failed } from '#service/command/reply.ts'
 import { changeMonmap } from '../change.ts'
@@ -26,7 +26,7 @@ export const monEnableMsgr2 = serviceCommand({
       ? replied(
           request,
           // The misspelling in this message matches Ceph.
-          done(release >= RELEASE.reef ? 'all monitors have already enabled msrg2' : ''),
+          done(release >= SINCE.repeatedMsgr2Text ? 'all monitors have already enabled msrg2' : ''),
         )
       : changeMonmap(pendings, request, done(), (map) => updatedMons.reduce(replaceMon, map))
   },

@@ -5,7 +5,6 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { withEntry } from '#base/ordered.ts'
-import { RELEASE } from '#ceph/codec/type/release.ts'
 import { utimeOfMs } from '#ceph/codec/type/utime.ts'
 import { parseInteger } from '#ceph/config/parse-number.ts'
 import { ERRNO } from '#ceph/errno.ts'
@@ -220,7 +219,7 @@ export const resolvePgCounts = (context: Context, args: NewPoolRequest): PlanRes
 // Differs (accepts): `osd pool create` ignores the field `crimson`, which Ceph reads although its signature lacks it. Set
 // osd_pool_default_crimson instead.
 const isCrimson = ({ options, release }: Context): boolean =>
-  release >= RELEASE.reef && options.bool('osd_pool_default_crimson')
+  release >= SINCE.crimsonPools && options.bool('osd_pool_default_crimson')
 
 /** A pool for crimson OSDs needs the osdmap's flag, and a constant number of PGs. */
 const checkCrimson = (

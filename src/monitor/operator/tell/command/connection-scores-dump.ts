@@ -6,7 +6,7 @@
 import { type Json, jsonFloat, JsonSections } from '#base/json.ts'
 import { byNumber, sortedEntries } from '#base/ordered.ts'
 import type { ConnectionReport } from '#ceph/codec/type/connection-tracker.ts'
-import { RELEASE } from '#ceph/codec/type/release.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
 import { releaseOf } from '#monitor/core/context.ts'
 import { prettyOutput } from '#service/command/reply.ts'
 import { tellCommand } from '../tell-command.ts'
@@ -35,7 +35,7 @@ export const connectionScoresDump = tellCommand({
 
 /** Before release 18, a list is an object that repeats one key. */
 const listJson = (release: number, key: string, items: readonly Json[]): Json =>
-  release >= RELEASE.reef ? items : new JsonSections(key, items)
+  release >= SINCE.scoreArrays ? items : new JsonSections(key, items)
 
 const reportJson = (release: number, { rank, epoch, version, current, history }: ConnectionReport): Json => ({
   rank,

@@ -1,12 +1,12 @@
 /** `osd pool get`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command. */
 import * as E from 'fp-ts/lib/Either.js'
 import { jsonFloat, type Json, printGeneral } from '#base/json.ts'
-import { RELEASE } from '#ceph/codec/type/release.ts'
 import { ERRNO } from '#ceph/errno.ts'
 import { autoscaleModeName, POOL_FLAG, POOL_TYPE } from '#ceph/map/osd-map/constant.ts'
 import type { OsdMap } from '#ceph/map/osd-map/osd-map.ts'
 import type { Pool } from '#ceph/map/osd-map/pool.ts'
 import { POOL_OPTIONS, poolOptionKey, csumTypeName } from '#ceph/map/osd-map/pool-option.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
 import { serviceCommand } from '#service/command/command.ts'
 import { failed, formatted } from '#service/command/reply.ts'
 import { lookUpPool } from '../pool-name.ts'
@@ -186,7 +186,7 @@ const supportsOmap: Variable = {
 /** The variables that `all` shows after VARIABLES. Release 16 prints them in a different order than later releases. */
 const lastVariables = (release: number): readonly Variable[] => {
   const [bulk, pgNumMax] = [flagVariable('bulk', POOL_FLAG.BULK), optionVariable('pg_num_max')]
-  return release < RELEASE.quincy
+  return release < SINCE.poolEioFlag
     ? [pgNumMax, bulk]
     : [
         flagVariable('eio', POOL_FLAG.EIO),

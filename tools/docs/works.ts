@@ -41,7 +41,7 @@ const works = (): readonly Work[] => [
     part: 'clients',
     works: 'the stock `ceph`, librados and all daemons, over msgr v2.1 and v1, with cephx',
     shownBy: [
-      'test/ceph/auth/cephx.test.ts',
+      'test/ceph/service/auth/cephx.test.ts',
       'test/ceph/cluster/releases.test.ts',
       'test/ceph/cluster/legacy.test.ts',
     ],
@@ -61,14 +61,14 @@ const works = (): readonly Work[] => [
   {
     part: 'options',
     works: `all ${options.length.toLocaleString('en')} of 16.2.15: \`ceph.conf\`, the configuration database, run-time changes; some [have no effect](options.md)`,
-    shownBy: ['test/ceph/cli/ceph-mon.test.ts'],
+    shownBy: ['test/ceph/toolkit/cli/ceph-mon.test.ts'],
   },
   {
     part: 'pools and OSDs',
     works: 'replicated and erasure-coded pools, CRUSH, cache tiers, upmap, stretch mode; `rbd`, `radosgw`',
     shownBy: [
       'test/ceph/cluster/data.test.ts',
-      'test/ceph/map/placement.test.ts',
+      'test/ceph/ceph/map/placement.test.ts',
       'test/ceph/cluster/stretch.test.ts',
     ],
   },

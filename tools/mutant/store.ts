@@ -28,7 +28,7 @@ export const SYNCS: MutantKind = {
     ['test/external/store/power-failure.test.ts'],
     ['test/standalone/sim/long-copy.test.cpu.ts'],
     world('monmap'),
-    ['test/ceph/store/synced.test.ts'],
+    ['test/ceph/io/rocksdb/synced.test.ts'],
   ],
   mutants: [
     inFile('monitor/quorum/election/election.ts')(

@@ -1,5 +1,5 @@
 /**
- * Compiles the text that `crushtool -d` writes. test/ceph/whatif/whatif-inputs.test.ts compares the result with that of `crushtool -c`.
+ * Compiles the text that `crushtool -d` writes. test/ceph/toolkit/whatif/whatif-inputs.test.ts compares the result with that of `crushtool -c`.
  *
  * Grammar: `tunable`, `device` and `type` lines, then buckets, rules and `choose_args` in braces. A name is defined before its use.
  */

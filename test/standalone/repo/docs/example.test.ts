@@ -12,8 +12,8 @@ const RUN: Readonly<Record<string, Readonly<Record<string, number>>>> = {
     'docs/library.md': 6,
     'docs/faults.md': 3,
   },
-  'test/ceph/cli/workers.test.ts': { 'docs/testing.md': 1 },
-  'test/ceph/cli/manual.test.ts': {
+  'test/ceph/toolkit/cli/workers.test.ts': { 'docs/testing.md': 1 },
+  'test/ceph/toolkit/cli/manual.test.ts': {
     'README.md': 1,
     'docs/architecture.md': 10,
     'docs/simulated-osds.md': 2,

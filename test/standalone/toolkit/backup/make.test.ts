@@ -1,4 +1,4 @@
-/** Backups of a data directory whose store is in use; test/ceph/backup/restore.test.ts starts Ceph's monitor from one. */
+/** Backups of a data directory whose store is in use; test/ceph/toolkit/backup/restore.test.ts starts Ceph's monitor from one. */
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
 import {

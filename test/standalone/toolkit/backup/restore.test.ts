@@ -1,4 +1,4 @@
-/** What a monitor finds in the store of a restored backup; test/ceph/backup/restore.test.ts has the whole command, with an OSD. */
+/** What a monitor finds in the store of a restored backup; test/ceph/toolkit/backup/restore.test.ts has the whole command, with an OSD. */
 import assert from 'node:assert/strict'
 import { removeMon } from '#ceph/map/mon-map/edit.ts'
 import type { MonMap } from '#ceph/map/mon-map/mon-map.ts'

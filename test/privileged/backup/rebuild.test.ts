@@ -49,6 +49,8 @@ describe('a rebuild from the OSDs of three hosts @nightly', function () {
     ]
     gateway = spawn(...expectDefined(release, 'Ceph').programs('radosgw', [...args, ...more]), {
       stdio: 'ignore',
+      // It aborts without the files of its locale, which the root of a newer release lacks.
+      env: { ...process.env, LC_ALL: 'C' },
     })
     await cluster.until('the gateway', 'status', /rgw: +1 daemon active/)
   }

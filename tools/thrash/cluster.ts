@@ -4,16 +4,23 @@ import { join } from 'node:path'
 import { expectDefined } from '#base/assert.ts'
 import { type Client, connect } from '#toolkit/library/client.ts'
 import { type CephRelease, runProgram } from '../harness/real/ceph-release.ts'
-import { DAEMON_SETTINGS, Daemons } from '../harness/real/daemons.ts'
+import { DAEMON_SETTINGS, type DaemonKind, Daemons } from '../harness/real/daemons.ts'
 import { wholeQuorum } from '../harness/real/mon-status.ts'
 import { ipOf, onHost } from '../harness/real/network.ts'
-import { makeQuorum, monmapMaker, type QuorumCluster } from '../harness/real/quorum-cluster.ts'
+import {
+  makeQuorum,
+  type MonitorProgram,
+  monmapMaker,
+  type QuorumCluster,
+} from '../harness/real/quorum-cluster.ts'
 import {
   ERASURE_POOL,
   FILE_POOL,
   hostOf,
+  hostOfDaemon,
   INITIAL_PGS,
   type Layout,
+  MANAGERS,
   METADATA_SERVERS,
   OSDS,
   TIEBREAKER,
@@ -66,20 +73,19 @@ const stretchRule = (deviceClass: string | undefined): string => `rule sites {
 }
 `
 
-const startDaemons = ({ layout, release, quorum, processes }: Cluster): void => {
+/** Creates a daemon and starts it. An OSD gets an empty store. */
+export const addDaemon = (
+  { layout, release, quorum, processes }: Cluster,
+  kind: DaemonKind,
+  id: string,
+): void => {
   const daemons = new Daemons(quorum, () => release.programs)
-  daemons.make('mgr', 'x')
-  processes.start('mgr.x', daemons.command('mgr', 'x'))
-  for (const osd of OSDS) {
-    const site = layout.sites.find(({ osds }) => osds.includes(osd))?.name ?? 'only'
-    const location = ['--crush-location', `root=default datacenter=${site} host=host${osd}`]
-    daemons.makeOsd(String(osd))
-    processes.start(`osd.${osd}`, daemons.command('osd', String(osd), location))
-  }
-  for (const mds of METADATA_SERVERS) {
-    daemons.make('mds', mds)
-    processes.start(`mds.${mds}`, daemons.command('mds', mds))
-  }
+  if (kind === 'osd') daemons.makeOsd(id)
+  else daemons.make(kind, id)
+  const site = layout.sites.find(({ osds }) => osds.includes(Number(id)))?.name ?? 'only'
+  const location = ['--crush-location', `root=default datacenter=${site} host=host${id}`]
+  const [name, command] = [`${kind}.${id}`, daemons.command(kind, id, kind === 'osd' ? location : [])]
+  processes.start(name, layout.hasDaemonHosts === true ? onHost(hostOfDaemon(name), command) : command)
 }
 
 const enableStretchMode = async ({ layout, release, quorum, client }: Cluster): Promise<void> => {
@@ -125,33 +131,42 @@ const createErasurePool = async ({ release, client }: Cluster, pool: string): Pr
     await client.command('osd pool set', { pool, var: 'allow_ec_optimizations', val: 'true' })
 }
 
-/** With `isReal`, the monitors are Ceph's, which shows whether a failure is specific to ours. `settings` are lines of ceph.conf. */
+/** Starts a monitor, by default with the program that it has had from the beginning. */
+export const startMonitor = (
+  { layout, quorum, processes }: Omit<Cluster, 'client' | 'release'>,
+  name: string,
+  as?: MonitorProgram,
+): void => {
+  const [program, args] = quorum.program(name, as)
+  processes.start(`mon.${name}`, onHost(hostOf(layout, name), [program, [...args, '-f']]))
+}
+
+/** `isCephs` says which monitors are Ceph's. `settings` are lines of ceph.conf. */
 export const createCluster = async (
   layout: Layout,
   release: CephRelease,
-  isReal: boolean,
+  isCephs: (monitor: string) => boolean,
   settings: readonly string[],
   beforeDaemons?: (cluster: Cluster) => Promise<void>,
 ): Promise<Cluster> => {
   const { monitors, pools } = layout
   const quorum = makeQuorum(
     (rank) => `${ipOf(hostOf(layout, monitors[rank] ?? ''))}:3300`,
-    monitors.map(() => (isReal ? release.programs : 'ours')),
+    monitors.map((name) => (isCephs(name) ? release.programs : 'ours')),
     [...SETTINGS, ...settings],
     [],
     'v2',
     monmapMaker(release),
   )
   const processes = new Processes(quorum.directory)
-  for (const name of monitors) {
-    const [program, args] = quorum.program(name)
-    processes.start(`mon.${name}`, onHost(hostOf(layout, name), [program, [...args, '-f']]))
-  }
+  for (const name of monitors) startMonitor({ layout, quorum, processes }, name)
   await wholeQuorum(quorum.adminSocket, monitors, WAIT_MS)
   const client = await connect({ conf: quorum.conf, timeoutMs: WAIT_MS })
   const cluster = { layout, release, quorum, processes, client }
   await beforeDaemons?.(cluster)
-  startDaemons(cluster)
+  addDaemon(cluster, 'mgr', MANAGERS[0])
+  for (const osd of OSDS) addDaemon(cluster, 'osd', String(osd))
+  for (const mds of METADATA_SERVERS) addDaemon(cluster, 'mds', mds)
   await waitFor(
     'the OSDs to boot',
     async () => (await client.command('status')).osdmap.num_up_osds === OSDS.length,

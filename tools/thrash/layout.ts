@@ -18,15 +18,27 @@ export interface Layout {
   readonly sites: readonly Site[]
   /** Whether the rule of stretch mode names a device class, and a pool is created while a site is lost. Ceph's monitor fails both. */
   readonly hasClassAndLatePool?: boolean
+  /** Whether each daemon has a host of its own, so that it can be cut off. Otherwise they are on the clients' host. */
+  readonly hasDaemonHosts?: boolean
 }
 
 export const OSDS = [0, 1, 2, 3]
 export const METADATA_SERVERS = ['m', 'n']
+/** It is at no site. With it, a file system of two ranks has a standby. */
+export const SPARE_MDS = 'o'
+export const MANAGERS = ['x', 'y'] as const
+export const DAEMONS = [
+  ...OSDS.map((osd) => `osd.${osd}`),
+  ...[...METADATA_SERVERS, SPARE_MDS].map((mds) => `mds.${mds}`),
+  ...MANAGERS.map((manager) => `mgr.${manager}`),
+]
 export const TIEBREAKER = 'e'
 export const ERASURE_POOL = 'erasure'
 /** The data of CephFS, which has a pool of its own because its pools allow no snapshots by other clients. */
 export const FILE_POOL = 'files'
 export const INITIAL_PGS = 4
+/** The pool whose PGs the autoscaler splits and merges. It has 1 PG, or INITIAL_PGS with the flag `bulk`. */
+export const SCALED_POOL = 'scaled'
 
 export const STRETCH: Layout = {
   name: 'stretch',
@@ -47,3 +59,5 @@ export const LAYOUTS = [STRETCH, LOCAL]
 
 /** The host of a monitor in the test network. Lower addresses are left to the Linux guest. */
 export const hostOf = ({ monitors }: Layout, monitor: string): number => 10 + monitors.indexOf(monitor)
+
+export const hostOfDaemon = (name: string): number => 20 + DAEMONS.indexOf(name)

@@ -6,7 +6,7 @@ import * as t from 'io-ts'
 import { queryAdminSocket } from '#io/admin/client.ts'
 import { leaderOfAll } from '../harness/real/mon-status.ts'
 import type { Cluster } from './cluster.ts'
-import { METADATA_SERVERS, OSDS } from './layout.ts'
+import { INITIAL_PGS, OSDS, SCALED_POOL } from './layout.ts'
 import { waitFor } from './wait.ts'
 
 const OsdDump = t.type({
@@ -15,14 +15,26 @@ const OsdDump = t.type({
     t.type({
       osd: t.number,
       up: t.number,
+      down_at: t.number,
       public_addrs: t.type({ addrvec: t.array(t.type({ addr: t.string })) }),
     }),
   ),
   pools: t.array(
-    t.type({ pool_name: t.string, pg_num: t.number, pg_num_target: t.number, pg_placement_num: t.number }),
+    t.type({
+      pool: t.number,
+      pool_name: t.string,
+      flags_names: t.string,
+      pg_num: t.number,
+      pg_num_target: t.number,
+      pg_placement_num: t.number,
+      last_pg_merge_meta: t.UnknownRecord,
+    }),
   ),
+  pg_temp: t.array(t.type({ pgid: t.string })),
   stretch_mode: t.type({ degraded_stretch_mode: t.number }),
 })
+export type OsdDump = t.TypeOf<typeof OsdDump>
+const MgrStat = t.type({ available: t.boolean, active_name: t.string, num_standby: t.number })
 const FsStatus = t.type({
   fsmap: t.type({ by_rank: t.array(t.type({ name: t.string, status: t.string })), 'up:standby': t.number }),
 })
@@ -52,7 +64,7 @@ export const askSocket = async <A>(
   return E.isRight(json) ? decode(type, json.right) : undefined
 }
 
-export const osdDump = async ({ client }: Cluster): Promise<t.TypeOf<typeof OsdDump>> =>
+export const osdDump = async ({ client }: Cluster): Promise<OsdDump> =>
   decode(OsdDump, await client.command('osd dump'))
 
 export const upOsds = async (cluster: Cluster): Promise<readonly number[]> =>
@@ -87,12 +99,33 @@ export const waitUntilClean = async (cluster: Cluster): Promise<void> => {
   await waitFor('clean PGs', () => areAllPgs(cluster, 'clean'))
 }
 
-/** Name → global id of each metadata server. One that the monitors have replaced restarts within its process, and gets a new id. */
-export const mdsIds = async ({ client }: Cluster): Promise<ReadonlyMap<string, number>> => {
-  const bytes = await client.commandBytes('fs dump', { format: 'json' })
-  const { standbys, filesystems } = decode(FsDump, JSON.parse(bytes.toString()))
-  const all = [...standbys, ...filesystems.flatMap(({ mdsmap }) => Object.values(mdsmap.info))]
-  return new Map(all.map(({ name, gid }) => [name, gid]))
+const ask = async <A>({ client }: Cluster, prefix: string, type: t.Type<A>): Promise<A> =>
+  decode(type, JSON.parse((await client.commandBytes(prefix, { format: 'json' })).toString()))
+
+export const waitForManagers = (cluster: Cluster): Promise<void> =>
+  waitFor('an active manager and its standby', async () => {
+    const { available, num_standby } = await ask(cluster, 'mgr stat', MgrStat)
+    return available && num_standby === cluster.processes.countOf('mgr') - 1
+  })
+
+/**
+ * Name → a number that changes when the monitors mark that daemon down, or replace it. A metadata server that is replaced restarts within its
+ * process, and gets a new global id. Of the managers, only the active one is listed.
+ */
+export const incarnations = async (cluster: Cluster): Promise<ReadonlyMap<string, number>> => {
+  const { standbys, filesystems } = await ask(cluster, 'fs dump', FsDump)
+  const servers = [...standbys, ...filesystems.flatMap(({ mdsmap }) => Object.values(mdsmap.info))]
+  return new Map([
+    ...(await osdDump(cluster)).osds.map(({ osd, down_at }) => [`osd.${osd}`, down_at] as const),
+    ...servers.map(({ name, gid }) => [`mds.${name}`, gid] as const),
+    [`mgr.${(await ask(cluster, 'mgr stat', MgrStat)).active_name}`, 0],
+  ])
+}
+
+const hasFinalPgs = (pool: OsdDump['pools'][number]): boolean => {
+  const scaled = pool.flags_names.includes('bulk') ? INITIAL_PGS : 1
+  const target = pool.pool_name === SCALED_POOL ? scaled : pool.pg_num_target
+  return pool.pg_num === target && pool.pg_placement_num === target
 }
 
 /** The daemons that have a special role. */
@@ -103,20 +136,17 @@ export interface Roles {
 
 /** Waits until the cluster has its full redundancy, so that it must survive the next faults. */
 export const waitUntilHealthy = async (cluster: Cluster): Promise<Roles> => {
-  const { quorum, layout, client } = cluster
+  const { quorum, layout, client, processes } = cluster
   await waitFor('all OSDs', async () => (await upOsds(cluster)).length === OSDS.length)
   await waitFor('the end of degraded stretch mode', async () => !(await isDegradedStretch(cluster)))
-  await waitFor('PGs to split or merge', async () =>
-    (await osdDump(cluster)).pools.every(
-      (pool) => pool.pg_num === pool.pg_num_target && pool.pg_num === pool.pg_placement_num,
-    ),
-  )
+  await waitForManagers(cluster)
+  await waitFor('PGs to split or merge', async () => (await osdDump(cluster)).pools.every(hasFinalPgs))
   await waitUntilClean(cluster)
   let [leader, activeMds] = ['', '']
-  await waitFor('an active and a standby metadata server', async () => {
+  await waitFor('an active metadata server and its standbys', async () => {
     const { fsmap } = decode(FsStatus, await client.command('status'))
     activeMds = fsmap.by_rank.find(({ status }) => status === 'up:active')?.name ?? ''
-    return activeMds !== '' && fsmap['up:standby'] === METADATA_SERVERS.length - 1
+    return activeMds !== '' && fsmap['up:standby'] === processes.countOf('mds') - 1
   })
   await waitFor('a quorum of all monitors', async () => {
     leader = (await leaderOfAll(quorum.adminSocket, layout.monitors)) ?? ''

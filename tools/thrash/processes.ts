@@ -36,6 +36,11 @@ export class Processes {
     })
   }
 
+  /** The running processes of one kind, such as `mds`. */
+  countOf(kind: string): number {
+    return [...this.running.keys()].filter((name) => name.startsWith(`${kind}.`)).length
+  }
+
   pidOf(name: string): number {
     return expectDefined(this.running.get(name)?.pid, `the process of ${name}`)
   }

@@ -1,27 +1,27 @@
 /**
- * Thrashes one cluster. main.ts starts this program in namespaces of its own, with the layout's name before its own arguments.
- *
- * A round begins with a healthy cluster. It starts a split or merge of PGs, and injects one fault of a monitor and one of other daemons.
- * All clients must complete their requests while both faults last, and again after the repair.
+ * Thrashes one cluster, and appends the result of each round to a file. main.ts starts this program in namespaces of its own, with the
+ * layout's name and that file before its own arguments.
  */
-import { execFileSync } from 'node:child_process'
-import { setTimeout as sleep } from 'node:timers/promises'
+import { appendFileSync } from 'node:fs'
 import { expectDefined } from '#base/assert.ts'
+import { connect } from '#toolkit/library/client.ts'
 import { Random } from '../harness/random.ts'
 import { createNetwork } from '../harness/real/network.ts'
-import { createCluster } from './cluster.ts'
+import { Clients } from './clients.ts'
+import { addDaemon, createCluster } from './cluster.ts'
 import { bootGuest, startBlockWorkload } from './guest.ts'
-import { FILE_POOL, hostOf, INITIAL_PGS, LAYOUTS } from './layout.ts'
-import { MANAGER_SETTINGS, prepareManagers } from './manager.ts'
+import { DAEMONS, hostOf, hostOfDaemon, LAYOUTS, SCALED_POOL, SPARE_MDS } from './layout.ts'
+import { MANAGER_SETTINGS, prepareManagers, startBalancerAndAutoscaler } from './manager.ts'
 import { findRelease } from './needs.ts'
-import { areAllPgs, mdsIds, osdDump, waitUntilHealthy } from './observe.ts'
+import { waitUntilHealthy } from './observe.ts'
 import { parseOptions } from './options.ts'
-import { schedule } from './schedule.ts'
-import { waitForRequests } from './wait.ts'
-import { startFileWorkload, startObjectWorkload } from './workload.ts'
+import { describe, type Result } from './result.ts'
+import { runRound } from './round.ts'
+import { type Round, schedule, titleOf } from './schedule.ts'
+import { WAIT_MS } from './wait.ts'
+import { startFileWorkload, startObjectWorkload, writeColdData } from './workload.ts'
 
-/** The second fault comes at once, during the election, or after the quorum has gone on without the first. */
-const GAPS_MS = [0, 1000, 10_000]
+const SENDERS = 8
 
 const SETTINGS = [
   ...MANAGER_SETTINGS,
@@ -44,128 +44,86 @@ const SETTINGS = [
   // The manager's module `volumes` unmounts when it is idle. If no metadata server replies within this timeout, it abandons its sessions,
   // and the next one waits for them as above. Source: ceph src/client/Client.cc Client::_close_sessions.
   'client shutdown timeout = 0',
+  // A PG that moves is backfilled, as in a cluster with much data, and so needs a temporary acting set.
+  'osd min pg log entries = 10',
+  'osd max pg log entries = 20',
+  'osd pg log trim min = 10',
+  'osd backfill retry interval = 3',
+  'osd recovery retry interval = 3',
+  'monclave recorder = $run_dir/recordings',
 ]
 
-const [layoutName, ...args] = process.argv.slice(2)
+const [layoutName, resultsPath = '', ...args] = process.argv.slice(2)
+const options = parseOptions(args)
+const { seed, monitors, rounds } = options
 const say = (text: string): void =>
   console.log(`${new Date().toTimeString().slice(0, 8)} ${layoutName}: ${text}`)
+
+let current: Round | undefined
+const record = (round: Round, outcome: Result['outcome']): void =>
+  appendFileSync(resultsPath, `${JSON.stringify({ round: round.number, title: titleOf(round), outcome })}\n`)
 
 // The first process of a PID namespace gets only the signals that it handles. All others end with it.
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => process.exit(1))
 process.on('uncaughtException', ({ message }) => {
-  say(`FAILED: ${message}`)
+  say(`FAILED with seed ${seed}, ${current ? `in round ${current.number}` : 'before any round'}: ${message}`)
+  if (current !== undefined) record(current, message)
   process.exit(1)
 })
 
-const options = parseOptions(args)
 const layout = {
   ...expectDefined(
     LAYOUTS.find(({ name }) => name === layoutName),
     'the layout',
   ),
-  hasClassAndLatePool: !options.real && options.seed % 2 === 0,
+  hasClassAndLatePool: monitors === 'ours' && !options.cephMon && seed % 2 === 0,
+  hasDaemonHosts: true,
 }
 const release = expectDefined(findRelease(options.release), 'the release')
+// In a mixed quorum the kinds alternate, and the seed decides which of them leads.
+const isCephs = (name: string): boolean =>
+  monitors === 'mixed' ? (layout.monitors.indexOf(name) + seed) % 2 === 0 : monitors === 'ceph'
 
-say(`creating a cluster of Ceph ${release.version}`)
-createNetwork(layout.monitors.map((name) => hostOf(layout, name)))
-const cluster = await createCluster(layout, release, options.real, SETTINGS, prepareManagers)
+say(
+  `creating a cluster of Ceph ${release.version}; ceph-mon runs as ${layout.monitors.filter(isCephs).join() || 'none'}`,
+)
+createNetwork([...layout.monitors.map((name) => hostOf(layout, name)), ...DAEMONS.map(hostOfDaemon)])
+const cluster = await createCluster(layout, release, isCephs, SETTINGS, prepareManagers)
+addDaemon(cluster, 'mds', SPARE_MDS)
+await startBalancerAndAutoscaler(cluster)
 bootGuest(cluster)
-let roles = await waitUntilHealthy(cluster)
+await waitUntilHealthy(cluster)
 say('starting the clients')
+const readColdData = await writeColdData(cluster, [...layout.pools, SCALED_POOL])
 const workloads = [
   ...layout.pools.map((pool) => startObjectWorkload(cluster, pool)),
-  startFileWorkload(cluster, options.seed),
+  startFileWorkload(cluster, seed),
   await startBlockWorkload(cluster),
 ]
+const detail = (text: string): void => say(`  ${text}`)
+const clients = new Clients(cluster, workloads, detail)
+const senders = await Promise.all(
+  Array.from({ length: SENDERS }, () => connect({ conf: cluster.quorum.conf, timeoutMs: WAIT_MS })),
+)
+await clients.check()
 
-const pendingRequests = async (): Promise<readonly string[]> => {
-  const lists = workloads.map(async ({ name, pending }) =>
-    (await pending()).map((text) => `${name}: ${text}`),
-  )
-  return (await Promise.all(lists)).flat()
-}
-
-/**
- * Resets the clients' sessions with the OSDs, which removes their backoffs and makes the clients resend their requests.
- *
- * An OSD drops a client's requests for a PG until the client has acknowledged its backoff. A merge during that time loses requests, under
- * any monitor, and the delayed replies of our clients make that likely; see test/findings/merge-loses-request.sh. So sessions are reset if
- * requests hang in a round with a merge, and before a split creates a merged PG again.
- */
-const resetOsdSessions = async (): Promise<void> => {
-  for (const { addr } of (await osdDump(cluster)).osds.flatMap(({ public_addrs }) => public_addrs.addrvec))
-    execFileSync('ss', ['--tcp', '--kill', 'state', 'established', 'src', addr], { stdio: 'ignore' })
-}
-
-let hangsAfterMerges = 0
-
-const resendAfterMerge = (waiting: readonly string[]): Promise<void> => {
-  hangsAfterMerges++
-  say(`  resetting the sessions with the OSDs, because a merge may have lost ${waiting.join(', ')}`)
-  return resetOsdSessions()
-}
-
-/** Waits twice, because the requests that are pending at first may have been answered before the last event. */
-const checkClients = async (hasMerge = false): Promise<void> => {
-  const arePgsActive = () => areAllPgs(cluster, 'active')
-  for (let pass = 0; pass < 2; pass++)
-    await waitForRequests(pendingRequests, arePgsActive, hasMerge ? resendAfterMerge : undefined)
-}
-
-const mergedPools = new Set<string>()
-
-/** Resolves to whether a merge has begun. */
-const splitOrMerge = async (random: Random, forbidsMerge = false): Promise<boolean> => {
-  const pool = random.pick([...layout.pools, FILE_POOL])
-  const more = 1 + random.below(2)
-  const current = (await osdDump(cluster)).pools.find(({ pool_name }) => pool_name === pool)?.pg_num
-  const isMerge = current !== INITIAL_PGS
-  const target = isMerge ? INITIAL_PGS : INITIAL_PGS + more
-  if (isMerge && forbidsMerge) return false
-  if (isMerge) mergedPools.add(pool)
-  else if (mergedPools.has(pool)) await resetOsdSessions()
-  say(`  pool ${pool} goes from ${current} to ${target} PGs`)
-  await cluster.client.command('osd pool set', { pool, var: 'pg_num', val: String(target) })
-  return isMerge
-}
-
-let idsBefore = await mdsIds(cluster)
-
-/** Fails if the monitors have replaced a metadata server that is not among `victims`. */
-const checkMetadataServers = async (victims: ReadonlySet<string>): Promise<void> => {
-  const ids = await mdsIds(cluster)
-  for (const [name, id] of idsBefore)
-    if (ids.get(name) !== id && !victims.has(`mds.${name}`))
-      throw new Error(`mds.${name} was replaced although it had no fault`)
-  idsBefore = ids
-}
-
-await checkClients()
-const random = new Random(options.seed)
 const endMs = performance.now() + (options.minutes * 60_000) / options.layouts.length
-let round = 0
-for (const [monitorFault, daemonFault] of schedule(layout, random, options.only)) {
-  say(`round ${++round}: ${monitorFault.name} and ${daemonFault.name}; mon.${roles.leader} leads`)
-  const victims = new Set<string>()
-  const scene = { ...cluster, ...roles, random, victims, say: (text: string) => say(`  ${text}`) }
-  const hasMerge = await splitOrMerge(random, daemonFault.forbidsMerge)
-  const monitor = random.pick([roles.leader, random.pick(layout.monitors)])
-  const repairs = [await monitorFault.inject(scene, monitor)]
-  await sleep(random.pick(GAPS_MS))
-  repairs.push(await daemonFault.inject(scene, monitor))
-  await checkClients(hasMerge)
-  say('  all clients work; repairing')
-  for (const repair of random.shuffled(repairs)) await repair()
-  roles = await waitUntilHealthy(cluster)
-  await checkClients(hasMerge)
-  await checkMetadataServers(victims)
-  if (performance.now() >= endMs) break
+let count = 0
+for (const round of schedule(layout, new Random(seed), options.only)) {
+  if (!(rounds?.includes(round.number) ?? round.number >= options.fromRound)) continue
+  current = round
+  say(`round ${round.number}: ${titleOf(round)}`)
+  const measures = await runRound(round, { cluster, clients, senders, readColdData, say: detail })
+  detail([describe(measures), ...measures.evicted].join(' '))
+  record(round, measures)
+  current = undefined
+  count++
+  if (rounds === undefined ? performance.now() >= endMs : round.number === Math.max(...rounds)) break
 }
 const { oldest, newest } = await cluster.client.getVersion('osdmap')
 const counts = workloads.map(({ name, completed }) => `${name} ${completed()}`).join(', ')
 say(
-  `passed. Rounds: ${round}. Operations: ${counts}. Osdmaps: ${newest}, of which ${oldest - 1} were trimmed. ` +
-    `Hangs after merges: ${hangsAfterMerges}.`,
+  `passed. Rounds: ${count}. Operations: ${counts}. Osdmaps: ${newest}, of which ${oldest - 1} were trimmed. ` +
+    `Hangs after merges: ${clients.hangsAfterMerges}.`,
 )
 process.exit(0)

@@ -1,15 +1,16 @@
 /** The clients that use Ceph's libraries. Each checks its reads against a model, and exits at a wrong one. */
-import type { ChildProcess } from 'node:child_process'
+import { type ChildProcess, execFile } from 'node:child_process'
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
+import { promisify } from 'node:util'
 import * as t from 'io-ts'
 import { expectDefined } from '#base/assert.ts'
 import type { Cluster } from './cluster.ts'
 import { ERASURE_POOL } from './layout.ts'
 import { askSocket } from './observe.ts'
 import { radosTestCommand } from './rados-test.ts'
-import { waitFor } from './wait.ts'
+import { WAIT_MS, waitFor } from './wait.ts'
 
 export interface Workload {
   readonly name: string
@@ -20,6 +21,9 @@ export interface Workload {
 
 /** Replies are delayed, so that the clients always have requests in flight without using all CPU time. */
 const DELAY = '--ms-inject-delay-type=osd --ms-inject-delay-probability=1 --ms-inject-delay-max=0.8'
+
+/** Enough for each PG to have some. */
+const COLD_OBJECTS = 64
 
 const OPERATION_WEIGHTS = {
   read: 100,
@@ -88,4 +92,18 @@ export const startFileWorkload = ({ release, quorum, processes }: Cluster, seed:
   const args = [join(import.meta.dirname, 'file-writer.py'), quorum.conf, String(seed)]
   const completed = countCompleted(processes.start(name, release.programs('/usr/bin/python3', args)))
   return { name, completed, pending: () => Promise.resolve([`step ${completed()}`]) }
+}
+
+/** Writes objects to `pools` that no client changes. The result reads all of them, and rejects if one is wrong or hangs. */
+export const writeColdData = async (
+  { release, quorum }: Cluster,
+  pools: readonly string[],
+): Promise<() => Promise<unknown>> => {
+  const bench = (...args: readonly string[]) => {
+    const common = ['-c', quorum.conf, '--run-name', 'cold', 'bench', String(WAIT_MS)]
+    const commands = pools.map((pool) => release.programs('rados', ['--pool', pool, ...common, ...args]))
+    return Promise.all(commands.map((command) => promisify(execFile)(...command, { timeout: WAIT_MS })))
+  }
+  await bench('write', '-b', '8192', '--max-objects', String(COLD_OBJECTS), '--no-cleanup')
+  return () => bench('seq')
 }

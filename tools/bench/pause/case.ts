@@ -51,7 +51,7 @@ createNetwork(layout.monitors.map((name) => hostOf(layout, name)))
 const cluster = await createCluster(
   layout,
   expectDefined(findRelease(CLIENT_RELEASE), 'the release'),
-  program !== 'ours',
+  () => program !== 'ours',
   confLines({ ...timers, ...(program === 'short-lease' ? SHORT_LEASE : {}) }),
 )
 const { processes, quorum } = cluster

@@ -16,7 +16,8 @@ export const onHost = (member: number, [program, args]: Command): Command => [
 ]
 
 const ip = (line: string): void => void execFileSync('ip', line.split(' '))
-const nft = (member: number, line: string): void => void execFileSync(...onHost(member, ['nft', [line]]))
+const nft = (member: number, line: string): string =>
+  execFileSync(...onHost(member, ['nft', ['--echo', '--handle', line]]), { encoding: 'utf8' })
 
 export const createNetwork = (members: readonly number[]): void => {
   invariant(
@@ -38,10 +39,11 @@ export const createNetwork = (members: readonly number[]): void => {
   }
 }
 
-/** Packets are dropped at the receiver, so the sender gets no error. */
-export const dropPackets = (to: number, from: readonly number[], percent?: number): void => {
+/** Packets are dropped at the receiver, so the sender gets no error. The result ends this loss, and leaves any other. */
+export const dropPackets = (to: number, from: readonly number[], percent?: number): (() => void) => {
   const sample = percent === undefined ? '' : `numgen random mod 100 < ${percent}`
-  nft(to, `add rule ip faults incoming ip saddr { ${from.map(ipOf).join()} } ${sample} drop`)
+  const rule = nft(to, `add rule ip faults incoming ip saddr { ${from.map(ipOf).join()} } ${sample} drop`)
+  return () => void nft(to, `delete rule ip faults incoming ${/handle \d+/.exec(rule)?.[0]}`)
 }
 
-export const passPackets = (to: number): void => nft(to, 'flush chain ip faults incoming')
+export const passPackets = (to: number): void => void nft(to, 'flush chain ip faults incoming')

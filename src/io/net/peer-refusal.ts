@@ -12,6 +12,8 @@ interface HandshakeProgress {
 const namesOf = (table: Readonly<Record<string, number>>, ids: readonly number[]): string =>
   ids.map((id) => Object.keys(table).find((name) => table[name] === id) ?? id).join(' ') || 'nothing'
 
+export const WRONG_KEY = "the key of mon. in this monitor's keyring is not the one that it accepts"
+
 const describeBadMethod = (
   { method, modes }: AuthClient['request'],
   { result, allowedMethods, allowedModes }: Extract<Frame, { readonly _tag: 'AUTH_BAD_METHOD' }>,
@@ -26,7 +28,7 @@ const describeBadMethod = (
     )
   if (!modes.some((mode) => allowedModes.includes(mode)))
     return differs('ms_mon_cluster_mode', namesOf(CON_MODE, allowedModes), namesOf(CON_MODE, modes))
-  return `authentication fails with ${result}: the key of mon. in this monitor's keyring is not the one that it accepts`
+  return `authentication fails with ${result}: ${WRONG_KEY}`
 }
 
 /**

@@ -10,6 +10,7 @@ import { ENTITY_TYPE } from '#ceph/codec/type/entity-name.ts'
 import { releaseInfoOf, NEWEST_TESTED_RELEASE } from '#ceph/map/release.ts'
 import { decodeMessage, type Message } from '#ceph/message/message.ts'
 import type { RawMessage } from '#ceph/message/raw.ts'
+import { WRONG_KEY } from '#io/net/peer-refusal.ts'
 import { Messenger } from '#io/net/messenger.ts'
 import { awakeMs, now } from '#io/os/clock.ts'
 
@@ -41,6 +42,8 @@ export const monitorCaller = (
 })
 
 export class PeerLink {
+  /** Whether the peer has refused the caller's key. */
+  isKeyRefused = false
   private readonly messenger: Messenger
   private readonly connection: number
   private listener: ((received: Message | RequestFailure) => void) | undefined
@@ -61,6 +64,7 @@ export class PeerLink {
       onEvent: (event) => {
         if (event._tag === 'ConnectionClosed' || event._tag === 'RemoteReset') this.listener?.('closed')
         if (event._tag === 'PeerLost' && event.isRefused) this.listener?.('refused')
+        if (event._tag === 'PeerLost') this.isKeyRefused = event.refusal?.endsWith(WRONG_KEY) === true
         if (event._tag !== 'MessageReceived') return
         const message = decodeMessage(event.message)
         if (E.isRight(message)) this.listener?.(message.right)

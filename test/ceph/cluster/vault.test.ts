@@ -53,6 +53,13 @@ for (const [i, as] of (['ours', 'real'] as const).entries())
       cluster.stop()
     })
 
+    it('exits if the monitors refuse its key', () => {
+      const keyring = join(cluster.directory, 'wrong.keyring')
+      execFileSync('ceph-authtool', ['-C', keyring, '--gen-key', '-n', 'mon.'])
+      const args = vault.args.map((arg) => (arg === place ? `${place}2` : arg))
+      assert.match(monclave(1, ...args, '-k', keyring), /all monitors refuse the key of mon\./)
+    })
+
     it('follows another monitor when its own dies', async () => {
       cluster.kill('a')
       ok('config-key set own/secret yes')

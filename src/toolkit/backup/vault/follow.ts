@@ -79,7 +79,7 @@ export class Follower {
     this.queue = new WriteQueue(options)
   }
 
-  /** Follows a monitor until it fails, then fails over to the next one. Rejects at an error of the storage that is no outage. */
+  /** Follows a monitor until it fails, then fails over to the next one. Rejects at an error that is no outage. */
   async run(): Promise<never> {
     const { key, name, peerModes } = this.options
     // Monitors never connect to an address of type `any`. The address is the same at each start, so that monitors keep one session for the
@@ -88,6 +88,7 @@ export class Follower {
     for (;;) {
       const hosts = await this.resolveHosts()
       const monmapAddrs = [...(this.monmap?.mons.values() ?? [])].map(({ publicAddrs }) => publicAddrs)
+      const keyRefusals: boolean[] = []
       for (const [text, addrs] of new Map(
         [...monmapAddrs, ...hosts].map((one) => [printAddrvec(one), one]),
       )) {
@@ -95,9 +96,14 @@ export class Follower {
         await this.follow(link, addrs).catch((error: unknown) =>
           this.sayOnce(text, `the monitor at ${text}: ${E.toError(error).message}`),
         )
+        keyRefusals.push(link.isKeyRefused)
         await link.close()
         if (this.failure !== undefined) throw this.failure
       }
+      if (keyRefusals.length > 0 && !keyRefusals.includes(false))
+        throw new Error(
+          "all monitors refuse the key of mon.: 'ceph auth get mon. -o FILE' saves the present one",
+        )
       await sleep(POLL_MS)
     }
   }

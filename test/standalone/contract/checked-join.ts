@@ -10,22 +10,10 @@ import { joining } from '#service/osdmap/join/join.ts'
 import { projectedMap } from '#service/osdmap/projected.ts'
 import { differences, differenceText } from '#tools/harness/service/random/differences.ts'
 
-/** Only straw2 buckets use a weight set. The decoder drops the weights of other buckets, and the working map keeps them. */
-const withUsedWeights = (crush: OsdMap['crush']): OsdMap['crush'] => ({
-  ...crush,
-  chooseArgs: new Map(
-    [...crush.chooseArgs].map(([set, args]) => [
-      set,
-      new Map([...args].filter(([index]) => (crush.buckets[index]?.alg ?? 'straw2') === 'straw2')),
-    ]),
-  ),
-})
-
 /** Two fields describe only the last incremental, which for the working map is the last step. */
 const contentOf = (map: OsdMap) => ({
   bytes: osdMapBytes({
     ...map,
-    crush: withUsedWeights(map.crush),
     epoch: 0,
     newRemovedSnaps: new Map(),
     newPurgedSnaps: new Map(),

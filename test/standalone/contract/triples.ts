@@ -29,13 +29,16 @@ export function* triples(search: Search): Generator<readonly Command[]> {
   const callsOf = new Map(
     WRITES.map((write) => [write, distinct(Array.from({ length: DRAWS }, () => search.draw(write, model)))]),
   )
-  /** `call`, with the values that `other` has for the same arguments. */
+  /** `call`, with the values that `other` has for the same arguments. An argument that repeats another, as `pool2` does, follows it. */
   const like = (call: Command, other: Command): Command => {
-    const shared = Object.entries(other.fields).filter(([name]) => name in call.fields)
-    return search.command(
-      { ...call.fields, ...Object.fromEntries(shared), prefix: call.fields.prefix },
-      call.input,
-    )
+    const { prefix, ...args } = call.fields
+    const entries = Object.entries(args)
+    const valueOf = (name: string, value: unknown): unknown => {
+      const [source = name] = entries.find(([first, same]) => same === value && first in other.fields) ?? []
+      return other.fields[name] ?? other.fields[source] ?? value
+    }
+    const fields = Object.fromEntries(entries.map(([name, value]) => [name, valueOf(name, value)]))
+    return search.command({ prefix, ...fields }, call.input)
   }
   for (const [write, calls] of callsOf) {
     const shapes = new Set<string>()

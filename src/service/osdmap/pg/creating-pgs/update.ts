@@ -53,13 +53,14 @@ const pgExists = (map: OsdMap, pg: PgKey): boolean => {
   return seed < (map.pools.get(pool)?.pgNum ?? 0)
 }
 
-const scanPools = ({ creating, created, inc, map }: CreatingPgsChange): CreatingPgs => {
+const scanPools = ({ creating, created, inc, map, next }: CreatingPgsChange): CreatingPgs => {
   if (creating.lastScanEpoch >= inc.epoch) return creating
   const queue = new Map(creating.queue)
   const createdPools = new Set(creating.createdPools)
   for (const pools of [map.pools, inc.newPools])
     for (const [id, pool] of sortedEntries(pools, byBigint)) {
-      if (createdPools.has(id) || inc.oldPools.has(id) || map.crush.rules[pool.crushRule] === undefined)
+      // A pool may share its epoch with its new rule.
+      if (createdPools.has(id) || inc.oldPools.has(id) || next.crush.rules[pool.crushRule] === undefined)
         continue
       if (creating.lastScanEpoch !== 0 && pool.lastChange <= creating.lastScanEpoch) continue
       queue.set(id, { created: pool.lastChange, modified: inc.modified, start: 0n, end: BigInt(pool.pgNum) })

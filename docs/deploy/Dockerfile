@@ -2,7 +2,7 @@
 #
 #   docker build --tag monclave --build-arg MONCLAVE_COMMIT=$(git rev-parse HEAD) --file docs/deploy/Dockerfile .
 
-FROM node:26.15.1-bookworm-slim AS build
+FROM node:26.15.1-trixie-slim AS build
 WORKDIR /build
 COPY package.json package-lock.json .npmrc ./
 RUN npm ci --ignore-scripts
@@ -13,7 +13,7 @@ RUN node tools/build/build.mjs && tools/package/build.sh /out && /out/monclave-*
 # Node.js needs this library, which small images lack.
 RUN cp --dereference /usr/lib/*/libatomic.so.1 /out/
 
-FROM debian:12-slim
+FROM debian:13-slim
 COPY --from=build /usr/lib/monclave /usr/lib/monclave
 COPY --from=build /out/libatomic.so.1 /usr/local/lib/
 RUN ldconfig && ln --symbolic /usr/lib/monclave/bin/* /usr/local/bin/ && ceph-mon --version

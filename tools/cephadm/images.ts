@@ -67,7 +67,7 @@ const buildNode = async (): Promise<void> => {
 }
 
 const buildMonclave = async (): Promise<void> => {
-  await debianRoot('debian:12-slim', 'bookworm', 'passwd')
+  await debianRoot('debian:13-slim', 'trixie', 'passwd')
   await buildNode()
   await build('monclave', 'docs/deploy/Dockerfile', '.')
 }

@@ -24,6 +24,7 @@ const STEPS: readonly Step[] = [
     isInShortForm: true,
     needsMonclave: true,
   },
+  { title: 'export an OSD', run: (one) => one.exportOsds(), isInShortForm: true, needsMonclave: true },
   { title: 'upgrade from 18 to 20', run: (one) => one.upgrade() },
   { title: 'reboot three hosts', run: (one) => one.rebootInTurn() },
   { title: 'maintenance', run: (one) => one.maintenance() },

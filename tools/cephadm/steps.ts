@@ -207,6 +207,15 @@ export class Operator {
     assert.match(verdict, /^TLC: .*^conforms$/ms)
   }
 
+  async exportOsds(): Promise<void> {
+    assert.match(
+      await this.follow('a', [PAGE, 'When there is no backup']),
+      /has the maps and keys of osd\.0:/,
+    )
+    await on('a', `rm /var/lib/ceph/${FSID}/host.osds; cephadm unit --fsid ${FSID} --name osd.0 start`)
+    await this.waitForDaemons('a')
+  }
+
   /** The monitors die, and their data with them. */
   private async lose(hosts: readonly Host[]): Promise<void> {
     const destroy = (host: Host): string =>

@@ -1,5 +1,5 @@
 # Stands in for the image of Node.js that docs/deploy/Dockerfile names. The certificates are those of the machine, for npm.
-FROM debian:12-slim
+FROM debian:13-slim
 COPY node ca.crt /usr/local/bin/
 COPY libatomic.so.1 /usr/lib/node/
 COPY npm /usr/local/lib/node_modules/npm

@@ -31,7 +31,7 @@ const RUN: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   'test/privileged/backup/protecting-page.test.ts': { 'docs/protecting.md': 6 },
   'test/privileged/cluster/whole-upgrade.test.ts': { 'docs/releases.md': 1, 'docs/keys.md': 3 },
   'test/privileged/deploy/deploying.test.ts': { 'docs/deploying.md': 3 },
-  'tools/cephadm/steps.ts': { 'docs/cephadm.md': 14 },
+  'tools/cephadm/steps.ts': { 'docs/cephadm.md': 15 },
   'test/standalone/repo/docs/readme.test.ts': { 'README.md': 3 },
   'test/ceph/monitor/client/identity.test.ts': { 'CHANGELOG.md': 1 },
   'test/java/repo/changing-paxos.test.ts': { 'docs/changing-paxos.md': 14 },

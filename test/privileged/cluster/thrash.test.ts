@@ -26,10 +26,16 @@ describe("librados, CephFS and Linux's rbd client", function () {
   })
 
   it('go on, and read what they wrote, while a stretch cluster with a slow monitor loses a site', () => {
-    assert.match(thrash('stretch', 'slow-mon', 'kill-site'), /slow-mon and kill-site[^]*passed/)
+    assert.match(
+      thrash('stretch', 'slow-mon', 'kill-site', 'pg-num', 'pg-temp'),
+      /slow-mon and kill-site[^]*passed/,
+    )
   })
 
   it('do so on an erasure-coded pool while an OSD is away until its maps are trimmed @nightly', () => {
-    assert.match(thrash('local', 'kill-mon', 'trim'), /its last osdmap is trimmed[^]*passed/)
+    assert.match(
+      thrash('local', 'kill-mon', 'trim', 'upmaps', 'pg-temp'),
+      /its last osdmap is trimmed[^]*passed/,
+    )
   })
 })

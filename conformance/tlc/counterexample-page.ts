@@ -1,6 +1,6 @@
 /** Shows a counterexample of MonElection or MonPaxos on the page of traces. A step gets an event for each monitor that it concerns. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { dirname, join, relative } from 'node:path'
+import { basename, dirname, join, relative } from 'node:path'
 import type { TraceLine } from '#consensus/trace/line.ts'
 import { parseDefinitions } from '#toolkit/report/definition.ts'
 import { buildPage, type Page } from '#toolkit/report/make-page.ts'
@@ -15,7 +15,6 @@ import type { TraceState } from './tlc-output.ts'
 
 const ROOT = join(SPEC, '..')
 const TEMPLATE = join(ROOT, 'dist/report/page.html')
-const MODULES = ['MonElection', 'MonPaxos']
 const RECEIVES = /^(?:Handle|Receive|Ignore)/
 const OF_A_MONITOR = /^(?:mon|disk|outbox|net)\b/
 
@@ -36,7 +35,17 @@ const flatten = (value: TlaValue | undefined, path: string): Fields => {
   )
 }
 
+const fieldOf = (value: TlaValue | undefined, name: string): TlaValue | undefined =>
+  value?._tag === 'Record' ? value.fields.get(name) : undefined
+
+/** MonPaxos has only the log, and the page shows versions. */
+const versionField = (monitor: TlaValue | undefined): Fields => {
+  const log = fieldOf(fieldOf(monitor, 'store'), 'log')
+  return log === undefined ? {} : { lastCommitted: String(asItems(log).length) }
+}
+
 const monitorFields = (state: TlaState, rank: number): Fields => ({
+  ...versionField(byRank(state.get('mon'))[rank]),
   ...flatten(byRank(state.get('mon'))[rank], ''),
   ...flatten(byRank(state.get('disk'))[rank], 'disk'),
   ...flatten(byRank(state.get('outbox'))[rank], 'outbox'),
@@ -143,11 +152,14 @@ class Behaviour {
   ): void {
     const queue = this.queues.get(`${from} ${to}`) ?? []
     this.queues.set(`${from} ${to}`, queue)
-    const [first = -1] = queue.splice(0, removed.length)
-    const message = this.messages[first]
-    if (isReceived && message !== undefined) this.messages[first] = { ...message, received: positionOf(to) }
+    for (const [at, index] of queue.splice(0, removed.length).entries()) {
+      const received = isReceived && at === 0 ? positionOf(to) : undefined
+      this.messages[index] = { sent: this.messages[index]?.sent, received, from, to }
+    }
     for (let i = 0; i < added.length; i++)
-      queue.push(this.messages.push({ sent: positionOf(from), received: undefined, from, to }) - 1)
+      queue.push(
+        this.messages.push({ sent: positionOf(from), received: undefined, from, to, isInTransit: true }) - 1,
+      )
   }
 }
 
@@ -172,10 +184,14 @@ export const counterexamplePage = (
   const last = events.at(-1)
   if (last === undefined) return undefined
   const loop = trace.find(({ state }) => state === '')?.action
-  const text = loop ?? `TLC has reached a state that breaks it in ${steps.length} steps`
-  const rejected = [{ node: String(last.monitor), line: last.at, reason: text, successors: [] }]
-  const read = (file: string): string => readFileSync(join(SPEC, file), 'utf8')
-  const definitions = moduleTexts(module).flatMap(([file, source]) => parseDefinitions(file, source))
+  const text =
+    loop === undefined
+      ? `TLC has reached a state that breaks it in ${steps.length} steps`
+      : `Step ${steps.length + 1}, which follows the last one here, breaks it: ${loop}`
+  const rejected =
+    loop === undefined ? [{ node: String(last.monitor), line: last.at, reason: text, successors: [] }] : []
+  const modules = new Map(moduleTexts(module).map(([file, source]) => [basename(file, '.tla'), source]))
+  const definitions = [...modules].flatMap(([name, source]) => parseDefinitions(name, source))
   const counterexample = {
     property,
     definition: definitions
@@ -194,8 +210,8 @@ export const counterexamplePage = (
       conclusion: { by: 'tlc', verdict: 'violates', text },
     },
     transitions: { election: new Set(), paxos: new Set() },
-    spec: { modules: new Map(MODULES.map((name) => [name, read(`${name}.tla`)])), names: read('names.md') },
-    originOf: ({ n }) => `step ${n} of the counterexample`,
+    spec: { modules, names: readFileSync(join(SPEC, 'names.md'), 'utf8') },
+    originOf: () => 'in a counterexample of TLC',
     counterexample: { ...counterexample, events, messages },
   })
 }

@@ -62,6 +62,19 @@ describe('a counterexample', () => {
     }
   })
 
+  it('of liveness names the step that the terminal names, blames no other, and has the actions of its model', () => {
+    const live = [
+      ...trace.with(2, { action: 'TimeoutIsDue', state: state('deferring', '') }),
+      { action: 'Nothing more happens', state: '' },
+    ]
+    const violation = { property: 'OneQuorumInTheEnd', trace: live }
+    const data = counterexamplePage('model', 'MCMonElection', violation)?.data
+    assert.match(counterexampleText('MCMonElection', violation), /3\. Nothing more happens {2}← breaks/)
+    assert.match(data?.conclusion?.text ?? '', /^Step 3, .*: Nothing more happens$/)
+    assert.deepEqual(data?.checks[0]?.rejected, [])
+    assert.equal(data.definitions[data.actions[1]?.definition ?? -1]?.name, 'TimeoutIsDue')
+  })
+
   it('names a field that the type of its record lacks, and one that the record lacks', () => {
     const names = [
       'kind',

@@ -50,6 +50,7 @@ const KNOBS: readonly Knob[] = [
   knob('store', 'blockCacheBytes', 256 * KIB, 512 * KIB),
   knob('store', 'memtableBytes', KIB, 256 * KIB),
   knob('store', 'groupBytesMax', KIB / 4, 64 * KIB),
+  knob('store', 'deadBytesFree', KIB, 256 * KIB),
   knob('monitor', 'keysBytesMax', KIB / 4, 4 * KIB),
   [(limits, unwrittenBytesMax) => ({ ...limits, unwrittenBytesMax }), KIB, 64 * KIB],
   knob('monitor', 'repliesMax', 1, 64),

@@ -49,7 +49,9 @@ export const runProgram = (
 }
 
 const WRAPPED =
-  'ceph ceph-mds ceph-mon ceph-osd ceph-kvstore-tool ceph-monstore-tool ceph-objectstore-tool monmaptool'.split(' ')
+  'ceph ceph-mds ceph-mon ceph-osd ceph-kvstore-tool ceph-monstore-tool ceph-objectstore-tool monmaptool'.split(
+    ' ',
+  )
 
 /** Puts scripts that start the programs of a release into `directory`. Returns a PATH in which they come first. */
 export const pathWith = (programs: CephPrograms, directory: string): string => {

@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { startCluster } from '#toolkit/library/monclave.ts'
 import { assertDirectoryReplays } from '#tools/replay/chaos.ts'
-import { haveCeph } from '../../support/real-mon.ts'
+import { haveCeph } from '#test/ceph/support/real-mon.ts'
 
 const RECORDER_BYTES = 16 << 20
 

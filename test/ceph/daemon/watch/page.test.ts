@@ -15,9 +15,9 @@ import {
   waitForQuorum,
   type QuorumCluster,
 } from '#tools/harness/real/quorum-cluster.ts'
-import { barriers } from '../../support/axe.ts'
-import { firstPort } from '../../support/ports.ts'
-import { haveCeph } from '../../support/real-mon.ts'
+import { barriers } from '#test/ceph/support/axe.ts'
+import { firstPort } from '#test/ceph/support/ports.ts'
+import { haveCeph } from '#test/ceph/support/real-mon.ts'
 
 const PORT = firstPort(import.meta.filename)
 const PAGE_PORT = PORT + 10

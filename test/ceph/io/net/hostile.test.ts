@@ -36,8 +36,8 @@ import {
   waitForQuorum,
   type QuorumCluster,
 } from '#tools/harness/real/quorum-cluster.ts'
-import { firstPort } from '../../support/ports.ts'
-import { haveCeph } from '../../support/real-mon.ts'
+import { firstPort } from '#test/ceph/support/ports.ts'
+import { haveCeph } from '#test/ceph/support/real-mon.ts'
 import { BANNER, BEFORE_LOGIN, crcOf, hello, preamble } from './hostile-frames.ts'
 
 const PORT = firstPort(import.meta.filename)

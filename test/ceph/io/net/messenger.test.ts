@@ -15,8 +15,8 @@ import type { RawMessage } from '#ceph/message/raw.ts'
 import { ACK_DELAY_MS } from '#io/net/limit.ts'
 import { listeningPeer, testPeer, until, type Mode, type TestPeer } from '#test/standalone/io/net/loopback.ts'
 import { makeQuorum } from '#tools/harness/real/quorum-cluster.ts'
-import { firstPort } from '../../support/ports.ts'
-import { haveCeph, startRealMon, type RealMon } from '../../support/real-mon.ts'
+import { firstPort } from '#test/ceph/support/ports.ts'
+import { haveCeph, startRealMon, type RealMon } from '#test/ceph/support/real-mon.ts'
 
 const PORT = firstPort(import.meta.filename)
 const CEPH_MSG_PING = 2

@@ -16,10 +16,10 @@ import { Random } from '#tools/harness/random.ts'
 import { type CephPrograms, type CephRelease, cephReleases } from '#tools/harness/real/ceph-release.ts'
 import { makeQuorum, type QuorumCluster } from '#tools/harness/real/quorum-cluster.ts'
 import { right } from '#tools/harness/store/right.ts'
-import { skipAfterFailure } from '../../support/first-failure.ts'
-import { MonProcesses } from '../../support/mon-process.ts'
-import { firstPort } from '../../support/ports.ts'
-import { haveCeph } from '../../support/real-mon.ts'
+import { skipAfterFailure } from '#test/ceph/support/first-failure.ts'
+import { MonProcesses } from '#test/ceph/support/mon-process.ts'
+import { firstPort } from '#test/ceph/support/ports.ts'
+import { haveCeph } from '#test/ceph/support/real-mon.ts'
 
 const SCALE = Number(process.env['MONCLAVE_STORE_SCALE'] ?? 64)
 const SEED = Number(process.env['MONCLAVE_SEED'] ?? 1)

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Random } from '#tools/harness/random.ts'
-import type { MonProcesses } from '../../support/mon-process.ts'
+import type { MonProcesses } from '#test/ceph/support/mon-process.ts'
 
 /** All monitors must be in one quorum within this time after the last one was started. */
 const QUORUM_MS_MAX = 90_000

@@ -8,8 +8,8 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { StoreView } from '#ceph/store/view.ts'
 import type { Random } from '#tools/harness/random.ts'
 import type { QuorumCluster } from '#tools/harness/real/quorum-cluster.ts'
-import type { MonProcesses } from '../../support/mon-process.ts'
-import { readStore } from '../../support/store-agreement.ts'
+import type { MonProcesses } from '#test/ceph/support/mon-process.ts'
+import { readStore } from '#test/ceph/support/store-agreement.ts'
 
 /**
  * What a monitor has to copy: everything, because its directory is new (`emptied`) or it was down too long (`trimmed`), or

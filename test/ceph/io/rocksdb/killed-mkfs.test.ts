@@ -14,11 +14,11 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { StoreView } from '#ceph/store/view.ts'
 import { Random } from '#tools/harness/random.ts'
 import { makeQuorum, type QuorumCluster } from '#tools/harness/real/quorum-cluster.ts'
-import { skipAfterFailure } from '../../support/first-failure.ts'
-import { MonProcesses } from '../../support/mon-process.ts'
-import { firstPort } from '../../support/ports.ts'
-import { haveCeph } from '../../support/real-mon.ts'
-import { checkAgreement, readStore } from '../../support/store-agreement.ts'
+import { skipAfterFailure } from '#test/ceph/support/first-failure.ts'
+import { MonProcesses } from '#test/ceph/support/mon-process.ts'
+import { firstPort } from '#test/ceph/support/ports.ts'
+import { haveCeph } from '#test/ceph/support/real-mon.ts'
+import { checkAgreement, readStore } from '#test/ceph/support/store-agreement.ts'
 
 const PORT = firstPort(import.meta.filename)
 const seed = Number(process.env['KILL_SEED'] ?? Date.now() % 1_000_000)

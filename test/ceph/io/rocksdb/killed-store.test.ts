@@ -9,12 +9,12 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { inventedReads, type Line, refusals, staleReads } from '#tools/harness/contract/register-history.ts'
 import { type Implementation, makeQuorum, type QuorumCluster } from '#tools/harness/real/quorum-cluster.ts'
-import { skipAfterFailure } from '../../support/first-failure.ts'
-import { KillClient } from '../../support/kill-client.ts'
-import { MonProcesses } from '../../support/mon-process.ts'
-import { firstPort } from '../../support/ports.ts'
-import { haveCeph } from '../../support/real-mon.ts'
-import { readStore } from '../../support/store-agreement.ts'
+import { skipAfterFailure } from '#test/ceph/support/first-failure.ts'
+import { KillClient } from '#test/ceph/support/kill-client.ts'
+import { MonProcesses } from '#test/ceph/support/mon-process.ts'
+import { firstPort } from '#test/ceph/support/ports.ts'
+import { haveCeph } from '#test/ceph/support/real-mon.ts'
+import { readStore } from '#test/ceph/support/store-agreement.ts'
 
 const PORT = firstPort(import.meta.filename)
 const TURNS: readonly Implementation[] = ['ours', 'real', 'ours', 'real', 'ours', 'ours', 'real']

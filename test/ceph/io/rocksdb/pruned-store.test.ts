@@ -13,11 +13,11 @@ import type { StoreView } from '#ceph/store/view.ts'
 import { pinnedEpochs } from '#service/osdmap/manifest.ts'
 import { type Implementation, makeQuorum, type QuorumCluster } from '#tools/harness/real/quorum-cluster.ts'
 import type { CommandJson } from '#tools/harness/service/command-of.ts'
-import { skipAfterFailure } from '../../support/first-failure.ts'
-import { MonProcesses } from '../../support/mon-process.ts'
-import { firstPort } from '../../support/ports.ts'
-import { haveCeph } from '../../support/real-mon.ts'
-import { readStore } from '../../support/store-agreement.ts'
+import { skipAfterFailure } from '#test/ceph/support/first-failure.ts'
+import { MonProcesses } from '#test/ceph/support/mon-process.ts'
+import { firstPort } from '#test/ceph/support/ports.ts'
+import { haveCeph } from '#test/ceph/support/real-mon.ts'
+import { readStore } from '#test/ceph/support/store-agreement.ts'
 
 const PORT = firstPort(import.meta.filename)
 const KEPT = 5

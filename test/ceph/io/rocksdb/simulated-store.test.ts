@@ -13,8 +13,8 @@ import { right } from '#tools/harness/store/right.ts'
 import { runWithFaults } from '#tools/sim/fault-run.ts'
 import { Cluster } from '#tools/sim/system/cluster.ts'
 import { worldOf } from '#tools/sim/world.ts'
-import { firstPort } from '../../support/ports.ts'
-import { haveCeph } from '../../support/real-mon.ts'
+import { firstPort } from '#test/ceph/support/ports.ts'
+import { haveCeph } from '#test/ceph/support/real-mon.ts'
 
 const PORT = firstPort(import.meta.filename)
 

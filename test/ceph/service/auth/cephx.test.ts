@@ -9,8 +9,8 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { until } from '#test/standalone/io/net/loopback.ts'
 import { type QuorumCluster, startQuorum, waitForQuorum } from '#tools/harness/real/quorum-cluster.ts'
 import { type CommandResult, startStockClient, type StockClient } from '#tools/harness/real/stock-client.ts'
-import { firstPort } from '../../support/ports.ts'
-import { haveCeph } from '../../support/real-mon.ts'
+import { firstPort } from '#test/ceph/support/ports.ts'
+import { haveCeph } from '#test/ceph/support/real-mon.ts'
 
 const PORT = firstPort(import.meta.filename)
 const TICKET_TTL = ['auth mon ticket ttl = 12', 'auth service ticket ttl = 12']

@@ -16,8 +16,8 @@ import {
   startQuorum,
   waitForQuorum,
 } from '#tools/harness/real/quorum-cluster.ts'
-import { firstPort } from '../../support/ports.ts'
-import { haveCeph } from '../../support/real-mon.ts'
+import { firstPort } from '#test/ceph/support/ports.ts'
+import { haveCeph } from '#test/ceph/support/real-mon.ts'
 
 const PORT = firstPort(import.meta.filename)
 const TTL_S = 10

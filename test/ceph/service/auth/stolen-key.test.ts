@@ -4,8 +4,8 @@ import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type QuorumCluster, startQuorum } from '#tools/harness/real/quorum-cluster.ts'
-import { firstPort } from '../../support/ports.ts'
-import { haveCeph } from '../../support/real-mon.ts'
+import { firstPort } from '#test/ceph/support/ports.ts'
+import { haveCeph } from '#test/ceph/support/real-mon.ts'
 import { SessionClient } from './session-client.ts'
 
 const FUNCTIONS = readFileSync('docs/keys.md', 'utf8').match(/^\w+\(\) \{$[^]*?^\}$/gm) ?? []

@@ -21,8 +21,8 @@ import { until } from '#test/standalone/io/net/loopback.ts'
 import { frameBytesOf, loopbackAddr } from '#test/standalone/io/net/raw-session.ts'
 import { type Implementation, type QuorumCluster, startQuorum } from '#tools/harness/real/quorum-cluster.ts'
 import { Dialogue, partsOf, type Recorder, replay, startRecorder } from '#tools/harness/real/replay.ts'
-import { firstPort } from '../../support/ports.ts'
-import { haveCeph } from '../../support/real-mon.ts'
+import { firstPort } from '#test/ceph/support/ports.ts'
+import { haveCeph } from '#test/ceph/support/real-mon.ts'
 import { SessionClient } from './session-client.ts'
 
 const PORT = firstPort(import.meta.filename)

@@ -19,10 +19,10 @@ import {
   startQuorum,
   waitForQuorum,
 } from '#tools/harness/real/quorum-cluster.ts'
-import { MONCLAVE, startVault, type Vault } from '../../support/disaster-tools.ts'
-import { firstPort } from '../../support/ports.ts'
-import { haveCeph } from '../../support/real-mon.ts'
-import { WORKING_SETTINGS } from '../../support/working-cluster.ts'
+import { MONCLAVE, startVault, type Vault } from '#test/ceph/support/disaster-tools.ts'
+import { firstPort } from '#test/ceph/support/ports.ts'
+import { haveCeph } from '#test/ceph/support/real-mon.ts'
+import { WORKING_SETTINGS } from '#test/ceph/support/working-cluster.ts'
 
 const SETTINGS = [
   // ceph-objectstore-tool of 20.2.4 cannot mount a memstore.

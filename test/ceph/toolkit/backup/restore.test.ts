@@ -5,8 +5,8 @@ import { cpSync, readdirSync, rmSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
 import { DAEMON_SETTINGS, Daemons, until } from '#tools/harness/real/daemons.ts'
 import { type QuorumCluster, startQuorum, waitForQuorum } from '#tools/harness/real/quorum-cluster.ts'
-import { firstPort } from '../../support/ports.ts'
-import { haveCeph } from '../../support/real-mon.ts'
+import { firstPort } from '#test/ceph/support/ports.ts'
+import { haveCeph } from '#test/ceph/support/real-mon.ts'
 
 const PORT = firstPort(import.meta.filename)
 const MONCLAVE = resolve(import.meta.dirname, '../../../../bin/monclave')

@@ -7,9 +7,9 @@ import { cpSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { until } from '#tools/harness/real/daemons.ts'
 import { type QuorumCluster, startQuorum, waitForQuorum } from '#tools/harness/real/quorum-cluster.ts'
-import { monclave, startVault, type Vault } from '../../support/disaster-tools.ts'
-import { firstPort } from '../../support/ports.ts'
-import { haveCeph } from '../../support/real-mon.ts'
+import { monclave, startVault, type Vault } from '#test/ceph/support/disaster-tools.ts'
+import { firstPort } from '#test/ceph/support/ports.ts'
+import { haveCeph } from '#test/ceph/support/real-mon.ts'
 
 const SETTINGS = [
   'mon backup path = $run_dir/backups',

@@ -20,8 +20,8 @@ import { join } from 'node:path'
 import { openKv } from '#daemon/store/open-kv.ts'
 import { queryAdminSocket } from '#io/admin/client.ts'
 import { entriesOf } from '#tools/harness/store/entries.ts'
-import { firstPort } from '../../support/ports.ts'
-import { haveCeph } from '../../support/real-mon.ts'
+import { firstPort } from '#test/ceph/support/ports.ts'
+import { haveCeph } from '#test/ceph/support/real-mon.ts'
 
 const PORT = firstPort(import.meta.filename)
 const OURS = 'bin/ceph-mon'

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { commandsOf, type Example, examplesIn, isWholeOutput, patternOf } from '#tools/docs/examples.ts'
 import { until } from '#tools/harness/real/daemons.ts'
-import { haveCeph } from '../../support/real-mon.ts'
+import { haveCeph } from '#test/ceph/support/real-mon.ts'
 
 const COMMAND_MS_MAX = 240_000
 

@@ -14,7 +14,7 @@ import { Session } from '#tools/differential/session.ts'
 import { cephReleases, runProgram, systemPrograms } from '#tools/harness/real/ceph-release.ts'
 import { until } from '#tools/harness/real/daemons.ts'
 import { makeQuorum, type QuorumCluster, startQuorum } from '#tools/harness/real/quorum-cluster.ts'
-import { firstPort } from '../../support/ports.ts'
+import { firstPort } from '#test/ceph/support/ports.ts'
 
 const port = firstPort(import.meta.filename)
 const releases = cephReleases()

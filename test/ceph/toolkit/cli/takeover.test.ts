@@ -5,8 +5,8 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type QuorumCluster, startQuorum } from '#tools/harness/real/quorum-cluster.ts'
-import { firstPort } from '../../support/ports.ts'
-import { haveCeph } from '../../support/real-mon.ts'
+import { firstPort } from '#test/ceph/support/ports.ts'
+import { haveCeph } from '#test/ceph/support/real-mon.ts'
 
 const PORT = firstPort(import.meta.filename)
 

@@ -4,8 +4,8 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { until } from '#test/standalone/io/net/loopback.ts'
-import { firstPort } from '../../support/ports.ts'
-import { haveCeph } from '../../support/real-mon.ts'
+import { firstPort } from '#test/ceph/support/ports.ts'
+import { haveCeph } from '#test/ceph/support/real-mon.ts'
 
 const PORT = firstPort(import.meta.filename)
 const MONCLAVE = resolve(import.meta.dirname, '../../../../bin/monclave')

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { examplesIn } from '#tools/docs/examples.ts'
 import { until } from '#tools/harness/real/daemons.ts'
-import { haveCeph } from '../../support/real-mon.ts'
+import { haveCeph } from '#test/ceph/support/real-mon.ts'
 
 /** Each test finds the bucket empty, deletes a pool, and leaves an object and a fault. */
 const TESTS = `

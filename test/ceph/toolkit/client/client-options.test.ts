@@ -12,9 +12,9 @@ import {
   type QuorumCluster,
   startQuorum,
 } from '#tools/harness/real/quorum-cluster.ts'
-import { startVault } from '../../support/disaster-tools.ts'
-import { firstPort } from '../../support/ports.ts'
-import { haveCeph } from '../../support/real-mon.ts'
+import { startVault } from '#test/ceph/support/disaster-tools.ts'
+import { firstPort } from '#test/ceph/support/ports.ts'
+import { haveCeph } from '#test/ceph/support/real-mon.ts'
 
 const SERVED = 'served'
 const NO_CEPHX = ['cluster', 'service'].map((side) => `auth ${side} required = none`)

@@ -4,8 +4,8 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { haveCeph } from '../../support/real-mon.ts'
-import { askS3 } from '../../support/s3-client.ts'
+import { haveCeph } from '#test/ceph/support/real-mon.ts'
+import { askS3 } from '#test/ceph/support/s3-client.ts'
 
 describe('a copy of a running cluster', () => {
   const directory = mkdtempSync(join(tmpdir(), 'copy-'))

@@ -10,9 +10,9 @@ import { invocationOf, pluginsOf } from '#toolkit/launch/ceph/ceph-root.ts'
 import { decodeOsdMap, placeOfObject } from '#toolkit/library/map.ts'
 import { startCluster, type Cluster } from '#toolkit/library/monclave.ts'
 import { pollUntil } from '#toolkit/library/quorum.ts'
-import { firstPort } from '../../support/ports.ts'
-import { haveCeph } from '../../support/real-mon.ts'
-import { askS3 } from '../../support/s3-client.ts'
+import { firstPort } from '#test/ceph/support/ports.ts'
+import { haveCeph } from '#test/ceph/support/real-mon.ts'
+import { askS3 } from '#test/ceph/support/s3-client.ts'
 
 const PORT = firstPort(import.meta.filename)
 

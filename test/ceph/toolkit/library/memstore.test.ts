@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { until } from '#test/standalone/io/net/loopback.ts'
 import { commandLineOfPid } from '#toolkit/client/process-table.ts'
 import { startCluster } from '#toolkit/library/monclave.ts'
-import { haveCeph } from '../../support/real-mon.ts'
+import { haveCeph } from '#test/ceph/support/real-mon.ts'
 
 describe('a temporary cluster, whose OSDs use memstore', () => {
   it('keeps the data of snapshots when their PG moves', async function () {

@@ -10,7 +10,7 @@ import { monCommands } from '#monitor/client/command/registry.ts'
 import { type Parameter, parseSignature } from '#service/command/command-signature.ts'
 import { askGateway } from '#toolkit/launch/gateway/gateway-request.ts'
 import { type Cluster, startCluster } from '#toolkit/library/monclave.ts'
-import { haveCeph } from '../../support/real-mon.ts'
+import { haveCeph } from '#test/ceph/support/real-mon.ts'
 
 const ROUNDS = Number(process.env['MONCLAVE_ROUNDS'] ?? 4)
 const SEED = process.env['MONCLAVE_SEED'] ?? '1'

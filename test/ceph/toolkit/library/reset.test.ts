@@ -10,7 +10,7 @@ import { setImmediate } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { S3 } from '@aws-sdk/client-s3'
 import { type Cluster, startCluster } from '#toolkit/library/monclave.ts'
-import { haveCeph } from '../../support/real-mon.ts'
+import { haveCeph } from '#test/ceph/support/real-mon.ts'
 
 const run = async (cluster: Cluster, program: string, ...args: readonly string[]): Promise<string> =>
   (await promisify(execFile)(program, args, { env: { ...process.env, ...cluster.env } })).stdout

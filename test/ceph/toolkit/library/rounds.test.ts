@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path'
 import { promisify } from 'node:util'
 import { S3 } from '@aws-sdk/client-s3'
 import { type Cluster, startCluster } from '#toolkit/library/monclave.ts'
-import { haveCeph } from '../../support/real-mon.ts'
+import { haveCeph } from '#test/ceph/support/real-mon.ts'
 
 const ROUNDS = Number(process.env['MONCLAVE_ROUNDS'] ?? 20)
 const SEED = process.env['MONCLAVE_SEED'] ?? '1'

@@ -7,8 +7,8 @@ import { endure, FIRST_START, POWER_FAILURE, type Scene } from '#tools/bench/end
 import type { QuorumCluster } from '#tools/harness/real/quorum-cluster.ts'
 import { Fleet } from '#tools/light/fleet.ts'
 import { startLightCluster } from '#tools/light/light-cluster.ts'
-import { firstPort } from '../../support/ports.ts'
-import { haveCeph } from '../../support/real-mon.ts'
+import { firstPort } from '#test/ceph/support/ports.ts'
+import { haveCeph } from '#test/ceph/support/real-mon.ts'
 
 const PORT = firstPort(import.meta.filename)
 const SIZE = {

@@ -12,8 +12,8 @@ import { LightManager } from '#tools/light/light-manager.ts'
 import { managerLifeOf } from '#tools/light/manager-life.ts'
 import { BEACON_SECONDS, HEARTBEAT_SECONDS, lifeOf, lifeSettings } from '#tools/light/osd-life.ts'
 import { Recording } from '#tools/light/recording.ts'
-import { firstPort } from '../../support/ports.ts'
-import { haveCeph } from '../../support/real-mon.ts'
+import { firstPort } from '#test/ceph/support/ports.ts'
+import { haveCeph } from '#test/ceph/support/real-mon.ts'
 
 const PORT = firstPort(import.meta.filename)
 const BIND_OFFSET = 50

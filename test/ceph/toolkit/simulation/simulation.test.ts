@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { type Cluster, startCluster } from '#toolkit/library/monclave.ts'
 import { until } from '#tools/harness/real/daemons.ts'
-import { haveCeph } from '../../support/real-mon.ts'
+import { haveCeph } from '#test/ceph/support/real-mon.ts'
 
 /** So short that the last test needs keys that did not exist at the start. */
 const TICKET_SECONDS = 4

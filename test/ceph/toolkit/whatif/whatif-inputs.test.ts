@@ -11,7 +11,7 @@ import { predicted, rehearsed, right } from '#test/standalone/toolkit/whatif/rec
 import { crushOfJson } from '#toolkit/whatif/input/crush-json.ts'
 import { compileCrushText } from '#toolkit/whatif/input/crush-text.ts'
 import { decoded } from '#tools/harness/decoded.ts'
-import { haveCeph } from '../../support/real-mon.ts'
+import { haveCeph } from '#test/ceph/support/real-mon.ts'
 
 const CLASSES =
   'osd crush rm-device-class 1 2 then osd crush set-device-class nvme 1 2 then osd crush rule create-replicated fast default host nvme then osd crush reweight osd.3 3.63869'

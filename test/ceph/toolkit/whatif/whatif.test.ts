@@ -6,8 +6,8 @@ import { join } from 'node:path'
 import { ALL_DUMP_NAMES } from '#toolkit/whatif/dumps.ts'
 import { DAEMON_SETTINGS, Daemons, until } from '#tools/harness/real/daemons.ts'
 import { type QuorumCluster, startQuorum } from '#tools/harness/real/quorum-cluster.ts'
-import { firstPort } from '../../support/ports.ts'
-import { haveCeph } from '../../support/real-mon.ts'
+import { firstPort } from '#test/ceph/support/ports.ts'
+import { haveCeph } from '#test/ceph/support/real-mon.ts'
 
 const SECRET = 'not-to-be-saved'
 /** That the monitor serves each to a key with `allow r` shows that they are reads. */

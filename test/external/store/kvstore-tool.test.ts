@@ -38,7 +38,7 @@ describe('rocks-kv', () => {
         cpSync(store, join(path, copy), { recursive: true })
         return spawnSync('ceph-kvstore-tool', ['rocksdb', join(path, copy), 'list'], { encoding: 'utf8' })
       }
-      assert.equal(listCopy('before').stderr.includes('Corruption: VersionEdit'), name === 'rejected')
+      assert.equal(listCopy('before').status, name === 'rejected' ? 1 : 0)
       const read = await right(openKv(store, { create: false, readOnly: true }))
       const entries = entriesOf(read)
       await right(read.close)

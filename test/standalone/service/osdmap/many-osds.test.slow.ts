@@ -134,8 +134,20 @@ describe('the work of the leader grows with the number of OSDs, not with its squ
       const osds = map.osds.map((osd) => ({ ...osd, state: 1 }))
       const osdmap = { ...cluster.state, map: { ...map, osds } }
       cluster.context = { ...cluster.context, services: { ...cluster.context.services, osdmap } }
-      const pendings = prepareAll(cluster, (osd) => bootAt(map.epoch, osd))
-      assert.equal(pendings.osdmap.inc.newUpClient.size, osds.length)
+      // Each step begins with a pending value without changes; step-cost.test.cpu.ts counts the work of joining them.
+      const { context } = cluster
+      const empty = { osdmap: osdmapService.createPending(context) } as ServicePendings
+      for (const osd of osds.keys()) {
+        const request = {
+          session: sessionOf(osd),
+          message: bootAt(map.epoch, osd),
+          tid: 1n,
+          command: undefined,
+        }
+        assert.ok(
+          osdmapService.prepareUpdate(context, empty, request).pendings?.osdmap?.inc.newUpClient.has(osd),
+        )
+      }
     })
   })
 

@@ -47,7 +47,8 @@ describe('a client whose monitor fails', () => {
     await Promise.all(['b', 'c'].map(cluster.kill))
     assert.match((await fsid(0.3)).err, /^no reply within 0.3 s: .*\(error connecting to the cluster\)$/)
     await cluster.kill('a')
-    assert.match((await fsid(60)).err, /^v2:.*ECONNREFUSED.*\nthe cluster in \S+ is not running/)
+    // Its launcher still runs.
+    assert.match((await fsid(60)).err, /^v2:.*ECONNREFUSED.*\(error connecting to the cluster\)$/)
   })
 })
 

@@ -153,6 +153,9 @@ const EVENTS = {
     if (!leavesLeader(scene, lost)) return 0
     const boots = []
     for (const id of DATA_SITES.keys()) boots.push(await newOsd(cluster, random.pick(healthyOf(scene)), id))
+    // A site is lost only with its OSDs, which an earlier round may have left up.
+    const down = await cluster.ask(random.pick(healthyOf(scene)), { prefix: 'osd down', ids: ['all'] })
+    assert.equal(down.result, 0, down.text)
     const isDegraded = (): boolean =>
       members.some(({ up, state }) => up && state.services.osdmap.map.stretchMode.degraded > 0)
     for (const mon of lost) mon.crash()

@@ -31,7 +31,7 @@ import { readStoppedOsds } from './osd/read.ts'
 import { heldBackOsds, lostOsdsOf, osdsWithData, verifyOsds } from './osd/verified.ts'
 import { queryOsds, listeningOsds, printOsdQueryResult, type OsdQueryResult } from './running-osds.ts'
 import type { Scope } from './scope.ts'
-import { shortList, osdNames, type Row } from './text.ts'
+import { osdRowOf, shortList, type Row } from './text.ts'
 import { hasMonclaveLed } from './timeline.ts'
 
 /** The flags that `restore` and `recover` share. */
@@ -176,7 +176,7 @@ export const examineCluster = async (
     )
   const fsMaps = laterStores.flatMap((store) => readStoreContents(store).fsMap ?? [])
   const repaired = fsMap && reconcileFsMap(fsMap, history.newest, mdss, request.ranks ?? [], fsMaps)
-  const listening = haveHalfReplied(survey) ? await listeningOsds(history.newest) : undefined
+  const listening = !isForCephMon && haveHalfReplied(survey) ? await listeningOsds(history.newest) : undefined
   const markers = isForCephMon ? NO_MARKERS : classifyOsds(origin.store, history, osds, listening)
   const findings = { history, ...markers, fsMap: repaired?.map }
   const rows: readonly Row[] = [
@@ -264,9 +264,6 @@ const osdmapText = (storedMap: OsdMap, { newest, first, sources }: History): str
 
 const STOPPED_OSD_HINT =
   'Preferably, stop an OSD that was up until the monitors were lost, and add --osd with its data directory'
-
-const osdRowOf = (subject: string, osds: readonly number[], text: string): readonly Row[] =>
-  osds.length === 0 ? [] : [[subject, `${osdNames(osds)}: ${text}`]]
 
 export const keylessOsdRows = (keys: KeyMap, osdmap: OsdMap): readonly Row[] =>
   osdRowOf(

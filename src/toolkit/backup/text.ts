@@ -19,3 +19,7 @@ export const shortList = (names: readonly string[]): string =>
     : `${names.slice(0, LISTED_MAX).join(', ')} and ${names.length - LISTED_MAX} more`
 
 export const osdNames = (osds: readonly number[]): string => shortList(osds.map((osd) => `osd.${osd}`))
+
+/** No row if there are no OSDs. */
+export const osdRowOf = (subject: string, osds: readonly number[], text: string): readonly Row[] =>
+  osds.length === 0 ? [] : [[subject, `${osdNames(osds)}: ${text}`]]

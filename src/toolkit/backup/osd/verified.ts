@@ -4,7 +4,7 @@
  */
 import { osdExists, osdIds, osdIsDestroyed, osdIsUp, type OsdMap, osdOf } from '#ceph/map/osd-map/osd-map.ts'
 import type { History, OsdmapSource } from '../history.ts'
-import { osdNames, type Row } from '../text.ts'
+import { osdNames, osdRowOf, type Row } from '../text.ts'
 
 export const osdsWithData = (map: OsdMap): readonly number[] =>
   osdIds(map).filter((osd) => osdExists(map, osd) && !osdIsDestroyed(map, osd))
@@ -46,15 +46,12 @@ export const verifyOsds = (
       `${osdNames(behind)}: would serve old data, because the osdmaps before ${first} are missing. Add an OSD that has them to --osd; or never start these again, and add them to --lost-osd`,
     )
   const down = unread.filter((osd) => osdOf(newest, osd).info.upFrom > 0)
-  const rows = [
-    ['lost OSDs', [...lost], 'never start them again with their old data'],
-    [
+  return [
+    ...osdRowOf('lost OSDs', [...lost], 'never start them again with their old data'),
+    ...osdRowOf(
       'not read',
       down,
       `down in osdmap ${newest.epoch}. Start one only if it has not run since then, or read it too`,
-    ],
-  ] as const
-  return rows.flatMap(([subject, osds, text]) =>
-    osds.length === 0 ? [] : [[subject, `${osdNames(osds)}: ${text}`]],
-  )
+    ),
+  ]
 }

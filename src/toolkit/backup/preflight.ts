@@ -28,7 +28,7 @@ import {
   osdmapSourceOf,
 } from './history.ts'
 import { readStoppedOsds } from './osd/read.ts'
-import { heldBackOsds, lostOsdsOf, osdsWithData, verifyOsds } from './osd/verified.ts'
+import { heldBackOsds, lostOsdsOf, osdsWithData, presentOsds, verifyOsds } from './osd/verified.ts'
 import { queryOsds, listeningOsds, printOsdQueryResult, type OsdQueryResult } from './running-osds.ts'
 import type { Scope } from './scope.ts'
 import { osdRowOf, shortList, type Row } from './text.ts'
@@ -165,6 +165,7 @@ export const examineCluster = async (
     )
   const osds = [...survey.replies, ...stopped]
   const history = joinHistories(origin, osds, request.acceptLoss, say)
+  const present = presentOsds(history.newest, osds)
   const osdWithNewerMap = osds.find(({ last }) => last > history.newest.epoch)
   if (osdWithNewerMap !== undefined && isForCephMon)
     throw new Error(
@@ -177,12 +178,12 @@ export const examineCluster = async (
   const fsMaps = laterStores.flatMap((store) => readStoreContents(store).fsMap ?? [])
   const repaired = fsMap && reconcileFsMap(fsMap, history.newest, mdss, request.ranks ?? [], fsMaps)
   const listening = !isForCephMon && haveHalfReplied(survey) ? await listeningOsds(history.newest) : undefined
-  const markers = isForCephMon ? NO_MARKERS : classifyOsds(origin.store, history, osds, listening)
+  const markers = isForCephMon ? NO_MARKERS : classifyOsds(origin.store, history, present, listening)
   const findings = { history, ...markers, fsMap: repaired?.map }
   const rows: readonly Row[] = [
     ['OSDs', printOsdQueryResult(survey)],
     ['osdmap', osdmapText(osdmap, history)],
-    ...(isForCephMon ? rowsForCephMon(history, osds, request.lostOsd ?? []) : markerRows(findings)),
+    ...(isForCephMon ? rowsForCephMon(history, present, request.lostOsd ?? []) : markerRows(findings)),
     ...keylessOsdRows(origin.contents.keys.secrets, history.newest),
     ...(repaired?.notes ?? []).map((note): Row => ['CephFS', note]),
   ]

@@ -25,6 +25,15 @@ export const lostOsdsOf = (texts: readonly string[], map: OsdMap): ReadonlySet<n
     }),
   )
 
+/** Leaves out removed OSDs and replaced disks, which say nothing about the OSD that has their id now. A running OSD has no `uuid` here. */
+export const presentOsds = <A extends { readonly osd: number; readonly uuid?: string }>(
+  map: OsdMap,
+  osds: readonly A[],
+): readonly A[] => {
+  const ids = new Set(osdsWithData(map))
+  return osds.filter(({ osd, uuid }) => ids.has(osd) && (uuid === undefined || uuid === osdOf(map, osd).uuid))
+}
+
 /** Throws unless each OSD is safe with `history`, or lost. Returns the plan's rows about the OSDs that were not read. */
 export const verifyOsds = (
   history: History,

@@ -12,7 +12,6 @@ import { UUID_ZERO } from '#ceph/codec/type/uuid.ts'
 import { monInfo } from '#ceph/map/mon-map/edit.ts'
 import type { MonInfo } from '#ceph/map/mon-map/mon-map.ts'
 import { monOfAddr } from '#ceph/map/mon-map/rank.ts'
-import { osdOf } from '#ceph/map/osd-map/osd-map.ts'
 import { transactionOf } from '#ceph/store/transaction.ts'
 import { StoreView } from '#ceph/store/view.ts'
 import { buildMonMap, ownAddrs, withOwnName } from '#daemon/conf/initial-monmap.ts'
@@ -23,7 +22,7 @@ import { localAddresses } from '#io/os/interfaces.ts'
 import { isListening } from '../alive.ts'
 import { getOrThrow, type PrintLine, rethrowWithPrefix } from '../errors.ts'
 import { readStoppedOsds, type StoppedOsd } from '../osd/read.ts'
-import { lostOsdsOf, osdsWithData, verifyOsds } from '../osd/verified.ts'
+import { lostOsdsOf, presentOsds, verifyOsds } from '../osd/verified.ts'
 import {
   type CommandContext,
   type CommonOptions,
@@ -89,11 +88,7 @@ const readOsds = async ({ options, say }: CommandContext, paths: readonly string
     throw new Error(
       `the OSDs belong to cluster ${osdmap.fsid}, but the configuration has fsid ${options.string('fsid')}`,
     )
-  // A disk that has been replaced says nothing about the OSD that has its id now.
-  const osds = read.filter(
-    ({ osd, uuid }) => osdsWithData(osdmap).includes(osd) && osdOf(osdmap, osd).uuid === uuid,
-  )
-  return { history, osds }
+  return { history, osds: presentOsds(osdmap, read) }
 }
 
 const lossRows = (osds: readonly StoppedOsd[]): readonly Row[] => {

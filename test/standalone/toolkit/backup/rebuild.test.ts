@@ -18,6 +18,7 @@ import { updateFromPaxos } from '#service/osdmap/refresh.ts'
 import { INITIAL_OSDMAP_STATE } from '#service/osdmap/state.ts'
 import { readStoreContents } from '#toolkit/backup/contents.ts'
 import { exportBytes, type OsdContents, secondRankPgs } from '#toolkit/backup/osd/contents.ts'
+import { createCommandContext, examineCluster } from '#toolkit/backup/preflight.ts'
 import { rebuild, type RebuildOptions } from '#toolkit/backup/rebuild/rebuild.ts'
 import { seedMonMap } from '#toolkit/backup/rebuild/seed.ts'
 import { inScope } from '#toolkit/backup/scope.ts'
@@ -141,6 +142,28 @@ describe('a rebuild from the OSDs', () => {
     await refuses(/osd\.1: up in osdmap/, [osdNow(0), osdNow(1, { uuid: 'another' })])
     await refuses(/--lost-osd 7: the newest osdmap has no such OSD/, [osdNow(0)], { lostOsd: ['7'] })
     await rebuilt([osdNow(0)], { lostOsd: ['osd.1'] })
+  })
+
+  it('shares with restore and recover that a replaced disk does not count for its OSD', async () => {
+    const { store } = quorum.mon(0).state
+    const osd = [file('both.osds', exportBytes([osdNow(0), osdNow(1, { uuid: 'another' })]))]
+    const examine = (program: 'ceph-mon' | 'monclave') =>
+      inScope((scope) => {
+        const request = { id: 'a', conf: at('ceph.conf'), osd, for: program, acceptLoss: false, yes: false }
+        const contents = readStoreContents(store)
+        // Without addresses, no running OSD is asked.
+        const origin = {
+          name: 'a backup',
+          store,
+          contents: { ...contents, osdmap: { ...contents.osdmap, osds: [] } },
+        }
+        return examineCluster(
+          createCommandContext(request, scope, () => undefined),
+          origin,
+        )
+      })
+    await assert.rejects(examine('ceph-mon'), /osd\.1: up in osdmap/)
+    assert.deepEqual((await examine('monclave')).awaited, [1])
   })
 
   it('takes the newest osdmap of any OSD, and refuses two histories', async () => {

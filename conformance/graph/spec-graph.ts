@@ -33,10 +33,13 @@ interface GraphRequest {
   readonly invariant?: string
 }
 
-const fingerprintOf = ({ module, constants, textFiles }: GraphRequest, directory: string): Promise<string> =>
+const fingerprintOf = (
+  { module, constants, textOf, textFiles, invariant = '' }: GraphRequest,
+  directory: string,
+): Promise<string> =>
   modelHash(
     join(directory, `${module}.tla`),
-    constants,
+    { ...constants, '(invariant)': invariant, '(hidden)': Object.keys(textOf.hidden).join() },
     [...textFiles, 'merge.ts', 'spec-text.ts', '../tlc/dot.ts', '../tlc/tla-value.ts'].map((name) =>
       join(import.meta.dirname, name),
     ),

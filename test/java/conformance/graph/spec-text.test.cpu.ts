@@ -156,8 +156,7 @@ describe('the comparison of graphs', function () {
       join(directory, 'Counter.tla'),
       [...lines, 'Init == x = 0 /\\ y = 0', `Next == ${next}`, '===='].join('\n'),
     )
-    // The comment tells the cache of graphs that the text differs.
-    await writeFile(join(directory, 'Counter.cfg'), `INIT Init\nNEXT Next\n\\* ${JSON.stringify(hidden)}\n`)
+    await writeFile(join(directory, 'Counter.cfg'), 'INIT Init\nNEXT Next\n')
     const textOf = specTextOf(hidden, (state) => `${asInt(state.get('x')) + 0 * asInt(state.get('y'))}`)
     const graph = await specGraph(
       { module: 'Counter', constants: {}, textOf, textFiles: [], isSmall: true },
@@ -167,8 +166,9 @@ describe('the comparison of graphs', function () {
   }
 
   it('merges states only if their difference is hidden, and has no influence on their steps', async () => {
-    assert.match(String(await counter('TRUE')), /have the same text.*\n {2}y: 0 → 1\n/)
     assert.equal(await counter('TRUE', { y: 'no step reads it' }), 3)
+    // The cache now has a graph of this module.
+    assert.match(String(await counter('TRUE')), /have the same text.*\n {2}y: 0 → 1\n/)
     assert.match(
       String(await counter('y = 0', { y: 'no step reads it' })),
       /have different steps.*\n {2}y: 0 → 1\n/,

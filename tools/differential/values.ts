@@ -35,7 +35,8 @@ const existing =
     return values.length > 0 && d.chance(92) ? d.pick(values) : other(d)
   }
 
-export const newPool = words('p0 p1 p2 p3 p4 p5 p6 p7 .p')
+export const NEW_POOLS: readonly string[] = 'p0 p1 p2 p3 p4 p5 p6 p7 .p'.split(' ')
+export const newPool = among(...NEW_POOLS)
 const pool = existing((m) => m.osdmap.pools.map((p) => p.pool_name), newPool)
 const unusedPool = existing(
   (m) =>

@@ -3,6 +3,7 @@
  * goes deeper than one with all of them. In `all` and `live` the seed chooses from everything.
  */
 import { ELECTION_STRATEGY } from '#ceph/map/mon-map/mon-map.ts'
+import { LIMITS } from '#daemon/limits.ts'
 import { STORE_LIMITS } from '#io/rocksdb/limit.ts'
 import { ALL_TOPICS, type Fields, OPTIONS, usesOsdmap } from '../harness/contract/workload.ts'
 import { Random } from '../harness/random.ts'
@@ -55,6 +56,7 @@ export const WORLD_KINDS = [
   'procedures',
   'second',
   'disk',
+  'budget',
 ] as const
 export type WorldKind = (typeof WORLD_KINDS)[number]
 
@@ -203,7 +205,7 @@ export const worldOf = (kind: WorldKind, seed: number): World => {
             ? faultyStores(kind, random, seed, size)
             : focused(kind, random, seed, size)
   // With small chunks, a monitor whose syncs take seconds copies more slowly than clients write.
-  if (kind === 'restart') return world
+  if (kind === 'restart' || kind === 'budget') return world
   const drawn = drawLimits(
     random,
     random.pick(SMALL_CHANCES[kind] ?? [0, 0.5, 0.9]),
@@ -382,6 +384,16 @@ const focused = (
         simulation: { size, seed },
         faults: ['fullDisk', 'fullDisk', 'failingSyncs', 'failingSyncs', 'crash', 'powerFailure'],
         requests: 2,
+      }
+    case 'budget':
+      return {
+        simulation: {
+          ...{ size, seed, options: OPTIONS },
+          limits: { ...LIMITS, monitor: { ...LIMITS.monitor, savedEpochsMax: random.pick([1, 2, 10]) } },
+        },
+        faults,
+        requests: 1,
+        workload: { topics: ['fs', random.pick(ALL_TOPICS.filter(usesOsdmap))], pauseMs: 1000 },
       }
     case 'move':
       return {

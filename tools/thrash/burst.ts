@@ -17,11 +17,12 @@ const OBSERVE_MS = 500
 const REFUSALS = new Set(['EINVAL', 'ENOENT', 'EEXIST', 'EBUSY', 'EPERM', 'EAGAIN'])
 
 /** Resolves to whether the command was accepted. */
-const send = (client: Client, [prefix, args]: Command): Promise<boolean> =>
-  client.command(prefix, args).then(
+const send = (client: Client, [prefix, args]: Command, mayBeInvalid = false): Promise<boolean> =>
+  client.commandBytes(prefix, args).then(
     () => true,
     (error: unknown) => {
-      if (error instanceof CommandError && REFUSALS.has(error.code)) return false
+      if (error instanceof CommandError && (mayBeInvalid ? error.code !== 'EIO' : REFUSALS.has(error.code)))
+        return false
       throw error
     },
   )
@@ -32,7 +33,7 @@ export const burst = async (
   kinds: readonly CommandKind[],
   senders: readonly Client[],
 ): Promise<void> => {
-  const { layout, osd, random, victims } = scene
+  const { layout, release, osd, random, victims } = scene
   const pools = [...layout.pools, FILE_POOL]
   const [ownPool, ownPg] = [random.pick(pools), random.below(INITIAL_PGS)]
   const plans = random.shuffled(kinds).map((kind) => ({ kind, lengthMs: random.pick(LENGTHS_MS) }))
@@ -59,8 +60,8 @@ export const burst = async (
     const draws = new Random(seeds[index] ?? 0)
     while (performance.now() - beganMs < lengthMs) {
       if (kind.isFlood !== true) await sleep(draws.pick(PAUSES_MS))
-      const command = kind.draw({ layout, osd, random: draws, ...pgOf(draws) })
-      counts[(await send(client, command)) ? 'accepted' : 'refused']++
+      const command = kind.draw({ layout, release, osd, dump, random: draws, ...pgOf(draws) })
+      counts[(await send(client, command, kind.mayBeInvalid)) ? 'accepted' : 'refused']++
     }
   }
   const sent = Promise.all(senders.map(sendAll)).then(() => true)

@@ -1,7 +1,10 @@
 /** The kinds of commands in a burst. None of them endangers data, and after its `undo` the cluster must recover by itself. */
 import type { CommandArguments } from '#toolkit/library/client.ts'
 import type { Random } from '../harness/random.ts'
+import type { CephRelease } from '../harness/real/ceph-release.ts'
 import { DAEMONS, FILE_POOL, INITIAL_PGS, type Layout, OSDS, SCALED_POOL } from './layout.ts'
+import type { OsdDump } from './observe.ts'
+import { TABLE_KIND } from './table-commands.ts'
 
 export type Command = readonly [prefix: string, args: CommandArguments]
 
@@ -13,6 +16,8 @@ export interface Target {
 
 export interface Aim extends Target {
   readonly random: Random
+  readonly release: CephRelease
+  readonly dump: OsdDump
   /** A PG that is changing, and the name of its pool. */
   readonly pgid: string
   readonly pool: string
@@ -27,6 +32,8 @@ export interface CommandKind {
   readonly victims?: (target: Target) => readonly string[]
   /** Whether its clients never pause, which spends the budget of epochs. */
   readonly isFlood?: true
+  /** Whether any error is a right reply, except that of a handler which has failed. */
+  readonly mayBeInvalid?: true
 }
 
 const FLAGS = ['noup', 'nodown', 'noin', 'noout', 'norecover', 'nobackfill', 'norebalance', 'pause']
@@ -129,4 +136,5 @@ export const COMMAND_KINDS: readonly CommandKind[] = [
     ],
     isFlood: true,
   },
+  TABLE_KIND,
 ]

@@ -14,6 +14,7 @@
 import type { Op } from '#ceph/store/transaction.ts'
 import type { Request } from '#service/contract.ts'
 import { TIMER_MARGIN_MS } from '#service/message/timeout-tick.ts'
+import { limitsOf } from '../core/limits.ts'
 import type { Turn } from '../core/turn.ts'
 import { type Payer, PAYERS } from './epoch-accounts.ts'
 
@@ -42,7 +43,8 @@ export const chargeEpoch = (turn: Turn<'commit'>, ops: readonly Op[]): void => {
   const full = ops.find((op) => op.prefix === 'osdmap' && op.key === key)
   const fitting = Math.floor(SAVED_BYTES / (full?.type === 'put' ? full.value.length : 1))
   const intervalMs = config.options.ms('paxos_propose_interval')
-  const spanMs = intervalMs * Math.min(Math.max(fitting, SAVED_EPOCHS_MIN), SAVED_EPOCHS_MAX)
+  const { savedEpochsMax = SAVED_EPOCHS_MAX } = limitsOf(turn.state)
+  const spanMs = intervalMs * Math.min(Math.max(fitting, SAVED_EPOCHS_MIN), savedEpochsMax)
   for (const payer of PAYERS) {
     if (epochSteps[payer] === 0 || (payer === 'osd' && epochSteps.osd >= FULL_EPOCH_STEPS)) continue
     const { epochAccounts } = turn.state

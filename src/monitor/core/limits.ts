@@ -30,6 +30,8 @@ export interface MonitorLimits {
   readonly evictedSetBytes?: number
   /** The budget of a step, if not the default of base/work.ts. */
   readonly stepItemsMax?: number
+  /** The most epochs that an account saves, if not the default of commit/epoch-budget.ts. */
+  readonly savedEpochsMax?: number
 }
 
 export const MONITOR_LIMITS: MonitorLimits = {

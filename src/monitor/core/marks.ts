@@ -24,6 +24,7 @@ export const MARKS = [
   'a monitor must sync before it joins',
   'a forwarded request is of an earlier quorum',
   'a value is too large',
+  'a request waits for the budget of epochs',
   // Giving up
   'a sync times out',
   'a sync gets an unusable chunk',

@@ -15,7 +15,7 @@ import { messageBytes } from '#io/net/msgr2/session.ts'
 import type { CommandJson } from '#service/command/command-argv.ts'
 import { parseSignature, prefixOf } from '#service/command/command-signature.ts'
 import { TIMER_MS_MAX } from './link-options.ts'
-import { MonLink } from './mon-link.ts'
+import { type Endpoint, type LinkHost, MonLink } from './mon-link.ts'
 import type { MonTarget } from './mon-target.ts'
 
 export interface MonReply {
@@ -41,7 +41,7 @@ interface SessionOptions {
   readonly onMessage?: (message: Message) => void
 }
 
-const REQUESTS_MAX = 10_000
+export const REQUESTS_MAX = 10_000
 /** The limit on request bytes in flight; a larger request is sent alone. This is enough to fill several proposals of the leader. */
 export const IN_FLIGHT_BYTES_MAX = 16 * 1024 * 1024
 /** The maximum size of a request. A larger request could exceed the limit on unsent bytes, at which the messenger closes the connection. */
@@ -77,7 +77,7 @@ export class MonSession {
   private lastTid = 0n
   private isClosed = false
 
-  constructor(target: MonTarget, options: SessionOptions = {}) {
+  constructor(target: MonTarget, options: SessionOptions = {}, endpoint?: Endpoint) {
     this.target = target
     this.options = options
     this.opened = new Promise((resolve) => {
@@ -87,7 +87,7 @@ export class MonSession {
         resolve(outcome)
       }
     })
-    this.link = new MonLink(target, {
+    const host: LinkHost = {
       onConnected: (monmap) => {
         const what = new Map([['monmap', { start: BigInt(monmap.epoch + 1), onetime: false }]])
         if (target.isPinned !== true)
@@ -108,7 +108,8 @@ export class MonSession {
       },
       onMessage: (message, tid) => this.receive(message, tid),
       bytesInFlight: () => this.sentBytes,
-    })
+    }
+    this.link = new MonLink(target, host, endpoint)
     this.link.open()
   }
 

@@ -29,3 +29,30 @@ describe('a quorum in which the k-th write or fsync of a monitor fails', functio
     await run.settle()
   })
 })
+
+describe('a quorum in which the k-th read of a monitor fails', function () {
+  this.timeout(0) // Bounded by steps, however busy the machine is.
+
+  it('satisfies every invariant when that monitor exits during a commit or an election', async () => {
+    const run = await new FaultRun({ simulation: { size: 3, seed: 1 }, faults: ['none'], requests: 1 }).begin()
+    const { cluster } = run
+    for (const isLeader of [true, false])
+      for (const goodReads of [0, 1, 2, 4, 8, 16]) {
+        await run.untilWhole()
+        const victim = expectDefined(
+          run.members.find((mon) => (mon === cluster.leader()) === isLeader),
+          'a victim',
+        )
+        victim.disk.goodReads = goodReads
+        for (let count = 0; victim.up; count++) {
+          assert.ok(count < 100, 'it runs on')
+          run.command(count % 4 === 3 ? { prefix: 'osd create' } : { prefix: 'log', logtext: ['x'] })
+          if (count % 8 === 2) cluster.admin.at(victim).tell('quorum enter')
+          await run.pass(500)
+        }
+        assert.match(victim.exited ?? '', /block checksum mismatch/)
+        victim.disk.goodReads = Infinity
+      }
+    await run.settle()
+  })
+})

@@ -64,6 +64,7 @@ const WORLDS: Readonly<Record<WorldKind, Runs>> = {
   second: { seeds: 1, reaches: ['a disk hangs'] },
   procedures: { seeds: 1, reaches: ['an injected monmap is stored'] },
   disk: { seeds: 2, rounds: 10, reaches: [] },
+  budget: { seeds: 3, rounds: 12, reaches: ['a request waits for the budget of epochs'] },
   fork: { seeds: 2, reaches: ['a peer has other values', 'a peer has a foreign monmap'] },
 }
 

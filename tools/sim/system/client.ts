@@ -35,7 +35,7 @@ export class Session {
   /** If set, it gets all messages in their order, and they are not kept. */
   onMessage: ((message: Message, tid: bigint) => void) | undefined
   private readonly client: Client
-  private readonly connection: ConnectionId
+  readonly connection: ConnectionId
 
   constructor(client: Client, mon: Monitor, connection: ConnectionId) {
     this.client = client

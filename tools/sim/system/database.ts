@@ -16,6 +16,7 @@ import type { Disk } from './disk.ts'
 import type { Process } from './process.ts'
 
 const INCOMPLETE = E.left(new Error('Result incomplete: no blocking io'))
+const UNREADABLE = E.left(new Error('Corruption: block checksum mismatch'))
 const DONE = E.right(undefined)
 /** What an entry takes in memory besides its value. */
 const ENTRY_BYTES = 256
@@ -54,6 +55,7 @@ export class SimulatedDatabase implements Database {
     const key = textOf(bytes)
     const value = this.around.disk.current.get(...splitKey(key))
     if (this.isInspected) return E.right(value)
+    if (this.around.disk.goodReads-- <= 0) return UNREADABLE
     if (!this.memtable.has(key) && !this.cache.has(key)) {
       this.around.coverage.reach(wait ? 'a read blocks the process' : 'a read misses the cache')
       if (!wait) return INCOMPLETE
@@ -69,7 +71,10 @@ export class SimulatedDatabase implements Database {
     const entries = entriesFrom(this.around.disk.current, textOf(from))
     let at = entries.next()
     return {
-      key: () => E.right(at.done === true ? undefined : wireBytes(at.value[0])),
+      key: () =>
+        !this.isInspected && this.around.disk.goodReads-- <= 0
+          ? UNREADABLE
+          : E.right(at.done === true ? undefined : wireBytes(at.value[0])),
       value: () => (at.done === true ? Buffer.alloc(0) : at.value[1]),
       next: () => void (at = entries.next()),
       close: () => undefined,

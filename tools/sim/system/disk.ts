@@ -18,6 +18,8 @@ export class Disk {
   failsSyncs = false
   /** So many writes still succeed. */
   goodWrites = 0
+  /** Every read fails after so many. */
+  goodReads = Infinity
   /** The store as it survives any crash. */
   synced: StoreView
   /** The store after all completed writes. */

@@ -27,14 +27,14 @@ import { loadMonmap } from '#monitor/start.ts'
 import { VAULT_HEARTBEAT_MS, VAULT_KEYS, VAULT_STARTED } from '#service/health/vault.ts'
 import { KV_PREFIX } from '#service/kv/state.ts'
 import type { LinkOptions } from '#toolkit/client/link-options.ts'
-import { withSession } from '#toolkit/client/mon-session.ts'
+import { type MonSession, withSession } from '#toolkit/client/mon-session.ts'
 import { monAddressesOf, type MonTarget } from '#toolkit/client/mon-target.ts'
-import { monitorCaller, PeerLink } from '#toolkit/client/peer-link.ts'
+import { type Caller, monitorCaller, PeerLink } from '#toolkit/client/peer-link.ts'
 import { messageOf, getOrThrow } from '../errors.ts'
-import { AbandonedTimelineError, type ChainWriter } from './chain.ts'
+import { AbandonedTimelineError } from './chain.ts'
 import { isLasting } from './lasting-error.ts'
 import { copyStore, readStore, requireQuorum } from './source.ts'
-import { BufferedReplica, WriteQueue } from './write-queue.ts'
+import { BufferedReplica, type Writer, WriteQueue } from './write-queue.ts'
 
 const POLL_MS = 400
 /** After this many polls, the vault checks that the monitor is still in the quorum. */
@@ -42,6 +42,24 @@ const POLLS_PER_CHECK = 5
 /** A write that completes this long after its poll does not show that the vault is up to date. */
 const LAG_MS_MAX = VAULT_HEARTBEAT_MS / 2
 const PROGRESS_MS = 5000
+
+type Link = Pick<PeerLink, 'ask' | 'close' | 'isKeyRefused'>
+
+/** The network and the clocks, which a simulation replaces. */
+export interface FollowerSystem {
+  readonly connect: (caller: Caller, addrs: EntityAddrvec) => Link
+  readonly withSession: <A>(
+    target: MonTarget,
+    use: (session: Pick<MonSession, 'monmap' | 'command'>) => Promise<E.Either<string, A>>,
+  ) => Promise<E.Either<string, A>>
+  readonly sleep: (ms: number) => Promise<void>
+  readonly awakeMs: () => number
+}
+
+const NODE_SYSTEM: FollowerSystem = {
+  connect: (caller, addrs) => new PeerLink(caller, { type: ENTITY_TYPE.mon, addrs }),
+  ...{ withSession, sleep, awakeMs },
+}
 
 interface FollowerOptions {
   /** Unique among the vaults of the cluster. */
@@ -52,7 +70,7 @@ interface FollowerOptions {
   readonly peerModes: readonly number[]
   readonly key: CryptoKey
   readonly keyring: string
-  readonly writer: ChainWriter
+  readonly writer: Writer
   /** Called with a time until which all changes are stored. */
   readonly onCurrent?: ((atMs: number) => Promise<void>) | undefined
   readonly say: (text: string) => void
@@ -60,6 +78,7 @@ interface FollowerOptions {
 
 export class Follower {
   private readonly options: FollowerOptions
+  private readonly system: FollowerSystem
   private readonly queue: WriteQueue
   private copy: BufferedReplica | undefined
   private monmap: MonMap | undefined
@@ -74,9 +93,10 @@ export class Follower {
   private failure: Error | undefined
   private readonly lastMessages = new Map<string, string>()
 
-  constructor(options: FollowerOptions) {
+  constructor(options: FollowerOptions, system = NODE_SYSTEM) {
     this.options = options
-    this.queue = new WriteQueue(options)
+    this.system = system
+    this.queue = new WriteQueue({ ...options, sleep: system.sleep })
   }
 
   /** Follows a monitor until it fails, then fails over to the next one. Rejects at an error that is no outage. */
@@ -92,7 +112,7 @@ export class Follower {
       for (const [text, addrs] of new Map(
         [...monmapAddrs, ...hosts].map((one) => [printAddrvec(one), one]),
       )) {
-        const link = new PeerLink(monitorCaller(key, vaultAddrs, peerModes), { type: ENTITY_TYPE.mon, addrs })
+        const link = this.system.connect(monitorCaller(key, vaultAddrs, peerModes), addrs)
         await this.follow(link, addrs).catch((error: unknown) =>
           this.sayOnce(text, `the monitor at ${text}: ${E.toError(error).message}`),
         )
@@ -104,7 +124,7 @@ export class Follower {
         throw new Error(
           "all monitors refuse the key of mon.: 'ceph auth get mon. -o FILE' saves the present one",
         )
-      await sleep(POLL_MS)
+      await this.system.sleep(POLL_MS)
     }
   }
 
@@ -112,7 +132,7 @@ export class Follower {
   private async resolveHosts(): Promise<readonly EntityAddrvec[]> {
     const { hosts } = this.options
     if (this.monmap !== undefined || hosts.every((addrs) => msgr2Addr(addrs) !== undefined)) return hosts
-    const found = await withSession(this.targetOf(hosts), ({ monmap }) =>
+    const found = await this.system.withSession(this.targetOf(hosts), ({ monmap }) =>
       Promise.resolve(E.right([...monmap.mons.values()].map(({ publicAddrs }) => publicAddrs))),
     )
     if (E.isLeft(found)) this.sayOnce('hosts', `the monmap cannot be fetched: ${found.left}`)
@@ -130,7 +150,7 @@ export class Follower {
     }
   }
 
-  private async follow(link: PeerLink, addrs: EntityAddrvec): Promise<void> {
+  private async follow(link: Link, addrs: EntityAddrvec): Promise<void> {
     for (let polls = 0; this.failure === undefined; polls++) {
       if (polls % POLLS_PER_CHECK === 0) await this.checkQuorum(link)
       this.refuseAbandoned(this.monmapId)
@@ -139,13 +159,13 @@ export class Follower {
       const monmap = getOrThrow(loadMonmap(copy.replica.store))
       this.announceIfNew(copy, addrs, monmap.fsid)
       this.enqueue(copy, addrs, monmap)
-      await sleep(POLL_MS)
+      await this.system.sleep(POLL_MS)
     }
   }
 
   private enqueue(copy: BufferedReplica, addrs: EntityAddrvec, monmap: MonMap): void {
     const { monmapId } = this
-    const [polledAtMs, atMs] = [awakeMs(), now()]
+    const [polledAtMs, atMs] = [this.system.awakeMs(), now()]
     // Record the monmap now: writing the first base may take a long time, and the configured monitor may fail in the meantime.
     this.monmap ??= monmap
     const onWritten = (error?: unknown): void => {
@@ -157,7 +177,7 @@ export class Follower {
       if (isLasting(error)) this.failure = new Error(`the vault cannot be written: ${messageOf(error)}`)
       else if (error !== undefined)
         this.sayOnce('place', `the vault cannot be written, and tries again: ${messageOf(error)}`)
-      else if (copy === this.copy && awakeMs() - polledAtMs < LAG_MS_MAX) {
+      else if (copy === this.copy && this.system.awakeMs() - polledAtMs < LAG_MS_MAX) {
         this.sayOnce('place', 'the vault is up to date')
         this.sendHeartbeatIfDue(copy, addrs, monmap.fsid)
         this.options
@@ -182,25 +202,25 @@ export class Follower {
    * Verifies that the monitor is in the quorum. Discards the copy if the monmap has changed, because the commits may then belong to another
    * timeline, whatever their versions.
    */
-  private async checkQuorum(link: PeerLink): Promise<void> {
+  private async checkQuorum(link: Link): Promise<void> {
     const monmapId = await requireQuorum(link)
     this.refuseAbandoned(monmapId)
     if (monmapId !== this.monmapId) this.copy = undefined
     this.monmapId = monmapId
   }
 
-  private async read(link: PeerLink): Promise<BufferedReplica> {
+  private async read(link: Link): Promise<BufferedReplica> {
     const { copy } = this
     if (copy !== undefined) {
       const commit = (ops: readonly Op[], version: bigint): void => copy.commit(ops, version)
       if ((await readStore(link, copy.version, { commit, entries: () => undefined })) !== undefined)
         return copy
     }
-    let [count, lastProgressAtMs] = [0, awakeMs()]
+    let [count, lastProgressAtMs] = [0, this.system.awakeMs()]
     const entries = (ops: readonly Op[]): void => {
       count += ops.length
-      if (awakeMs() - lastProgressAtMs < PROGRESS_MS) return
-      lastProgressAtMs = awakeMs()
+      if (this.system.awakeMs() - lastProgressAtMs < PROGRESS_MS) return
+      lastProgressAtMs = this.system.awakeMs()
       this.options.say(`copying the store: ${count} keys, now in ${ops.at(-1)?.prefix ?? ''}`)
     }
     const { replica, version } = await copyStore(link, entries)
@@ -209,7 +229,7 @@ export class Follower {
   }
 
   private sendHeartbeatIfDue({ replica }: BufferedReplica, addrs: EntityAddrvec, fsid: string): void {
-    if (awakeMs() - this.heartbeat.atMs < VAULT_HEARTBEAT_MS) return
+    if (this.system.awakeMs() - this.heartbeat.atMs < VAULT_HEARTBEAT_MS) return
     const key = VAULT_KEYS + this.options.name
     // If the last heartbeat is missing from the replica, the monitors were rolled back, and their new commits do not apply to this copy.
     if (
@@ -219,7 +239,7 @@ export class Follower {
       this.copy = undefined
       return
     }
-    const heartbeat: typeof this.heartbeat = (this.heartbeat = { atMs: awakeMs() })
+    const heartbeat: typeof this.heartbeat = (this.heartbeat = { atMs: this.system.awakeMs() })
     const val = new Date(now()).toISOString()
     void Promise.resolve(this.announcement).then(async () => {
       if (await this.setHeartbeatKey(val, addrs, fsid)) heartbeat.text = val
@@ -241,7 +261,7 @@ export class Follower {
     const key = VAULT_KEYS + this.options.name
     // Another monitor may belong to another timeline.
     const target = { ...this.targetOf([addrs]), isPinned: true }
-    const reply = await withSession(target, async (session) =>
+    const reply = await this.system.withSession(target, async (session) =>
       session.monmap.fsid === fsid
         ? session.command({ prefix: 'config-key set', key, val })
         : E.left('wrong fsid'),

@@ -19,7 +19,7 @@ describe('the writes of a vault', () => {
   let said: string[]
   const queueTo = async (changes: Partial<StorageBackend>): Promise<WriteQueue> => {
     const writer = new ChainWriter({ ...place, ...changes }, [await identityToRecipient(identity)])
-    return new WriteQueue({ writer, keyring: '', say: (text) => said.push(text), retryMs: 0 })
+    return new WriteQueue({ writer, keyring: '', say: (text) => said.push(text), sleep: () => setTimeout(0) })
   }
   /** Commits a key; resolves if this poll is written. */
   const poll = (queue: WriteQueue, key: string): Promise<void> =>

@@ -7,6 +7,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { buffer } from 'node:stream/consumers'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { expectDefined } from '#base/assert.ts'
 import { type Op, put } from '#ceph/store/transaction.ts'
 import type { StoreView } from '#ceph/store/view.ts'
@@ -173,7 +174,7 @@ describe('a vault whose bucket fails at random', function () {
       }
       const start = (): WriteQueue => {
         const writer = new ChainWriter(withLockObject(backend, 'vault'), [recipient])
-        return new WriteQueue({ writer, keyring: '', say: () => undefined, retryMs: 0 })
+        return new WriteQueue({ writer, keyring: '', say: () => undefined, sleep: () => sleep(0) })
       }
       let [queue, copy, atMs] = [start(), monitors.newCopy(), Date.UTC(2026, 0, 1)]
       for (let count = 0; count < POLLS; count++) {

@@ -2,6 +2,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import type { EntityAddrvec } from '#ceph/codec/type/entity-addr.ts'
 import type { Message } from '#ceph/message/message.ts'
+import { ReadError } from '#ceph/store/read-error.ts'
 import { StoreView } from '#ceph/store/view.ts'
 import type { Limits } from '#daemon/limits.ts'
 import type { Logger } from '#daemon/log/logger.ts'
@@ -218,7 +219,8 @@ export class Monitor {
       writeRelease: () => undefined,
       // An exit that the core has asked for has a sentence in place of an error.
       reportCrash: (_setup, _version, error) => {
-        if (error instanceof Error) loop.fail(error)
+        const isUnreadable = error instanceof ReadError && this.disk.goodReads <= 0
+        if (error instanceof Error && !isUnreadable) loop.fail(error)
         return Promise.resolve()
       },
       notifyReady: () => undefined,

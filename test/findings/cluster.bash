@@ -91,3 +91,26 @@ lose_site() {
 }
 
 is_degraded() { [[ $(ceph osd dump -f json | field degraded_stretch_mode) == "$1" ]]; }
+
+start_daemon() {
+  (cd / && exec "ceph-$1" -f -i "$2" &>/dev/null) &
+  pid[$2]=$!
+}
+
+has_state() { [[ $(ceph fs dump 2>/dev/null) =~ mds\.$1\{[^}]*\}\ state\ up:($2) ]]; }
+
+# make_file_system [OPTION=VALUE]...: one monitor, one OSD, and the file system `files` with the active MDS x and the standby y
+make_file_system() {
+  local uuid
+  uuid=$(</proc/sys/kernel/random/uuid)
+  make_cluster a mon_tick_interval=1 paxos_propose_interval=0.1 mds_beacon_grace=600 osd_pool_default_size=1 osd_crush_chooseleaf_type=0
+  printf '%s\n' '[global]' "log_file=$DIR/\$id.log" "osd_data=$DIR/osd" osd_objectstore=memstore osd_op_queue=wpq mds_beacon_interval=1 \
+    "$@" >>"$CEPH_CONF"
+  start a
+  mkdir "$DIR/osd"
+  { ceph osd new "$uuid" && ceph-osd -i 0 --mkfs --osd-uuid "$uuid"; } &>/dev/null
+  start_daemon osd 0
+  { ceph osd pool create metadata 1 && ceph osd pool create data 1 && ceph fs new files metadata data; } &>/dev/null
+  start_daemon mds x && eventually has_state x active
+  start_daemon mds y && eventually has_state y standby
+}

@@ -16,6 +16,9 @@ const hasLinkedOsd = ({ buckets }: CrushDump): boolean => {
 export const isUnlinked = ({ buckets }: CrushDump, osd: unknown): boolean =>
   typeof osd === 'number' && !buckets.some(({ items }) => items.some(({ id }) => id === osd))
 
+const hasRankTooMany = ({ mdsmap }: FsDump['filesystems'][number]): boolean =>
+  mdsmap.in.length > Math.max(1, mdsmap.max_mds)
+
 /** Whether a daemon is creating or starting a rank in a file system that has another daemon. */
 const hasJoiningRank = ({ filesystems }: FsDump): boolean =>
   filesystems.some(
@@ -100,6 +103,7 @@ export const circumstances = (
   (hasJoiningRank(before.fsmap) && /"(failed|damaged)":\[\d|up:replay/.test(JSON.stringify(fsmap))
     ? ', after a failure beside a new rank'
     : '') +
+  (fsmap.filesystems.some(hasRankTooMany) ? ', with a rank too many' : '') +
   (hasLinkedOsd(crush) ? ', with an OSD in several buckets' : '') +
   (crush.buckets.some(({ alg }) => alg !== 'straw2') ? ', with a straw bucket' : '') +
   (isInverted(crush) ? ', in an inverted hierarchy' : '') +

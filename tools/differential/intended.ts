@@ -76,6 +76,7 @@ export const DIFFERENCES: readonly Intended[] = [
       /(forceDisabledModules|^mgr module disable: .*always-on|^fs rm: .*snapshot schedules|\bdf\b.*(stored|max_avail|STORED)|^node ls|NONEXISTENT_MON_CRUSH_LOC).*, release 18/,
   },
   { file: 'service/mdsmap/tick.ts', pattern: /, after a failure beside a new rank/ },
+  { file: 'service/mdsmap/tick.ts', pattern: /(up:stopping|stopping daemon mds).*, with a rank too many/ },
   {
     file: 'service/mdsmap/remove-daemon.ts',
     pattern:

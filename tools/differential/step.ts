@@ -88,6 +88,8 @@ export interface FsDump {
     readonly mdsmap: {
       readonly epoch: number
       readonly fs_name: string
+      readonly max_mds: number
+      readonly in: readonly number[]
       readonly compat: MdsDump['compat']
       readonly info: Readonly<Record<string, MdsDump>>
     }

@@ -33,6 +33,7 @@ import { isLaggy } from '#ceph/map/fs-map/mds-map-query.ts'
 import type { MMDSBeacon } from '#ceph/message/mds-beacon.ts'
 import type { Request, ServiceEffect, ServicePendings, UpdateResult, Context } from '../contract.ts'
 import { clusterLog, ignoreRequest, rejectAsInvalid, withLeftOut } from '../proposal/effects.ts'
+import { withAcknowledgement } from './acknowledged.ts'
 import { beaconError, cutBeacon } from './beacon-check.ts'
 import { withFsMap } from './fs-command.ts'
 import { changedPendings } from './outcome.ts'
@@ -110,7 +111,7 @@ const hasChanges = ({ pendings, m }: ReceivedBeacon, info: MdsInfo): boolean => 
 
 const withBeaconTime = ({ context, pendings, m }: ReceivedBeacon): ServicePendings => {
   const { mdsmap } = pendings
-  const leaderState = withBeacon(context, mdsmap.leaderState, m.globalId)
+  const leaderState = withAcknowledgement(context, withBeacon(context, mdsmap.leaderState, m.globalId), m)
   return { ...pendings, mdsmap: { ...mdsmap, leaderState } }
 }
 

@@ -28,6 +28,8 @@ interface Hearing {
 
 export interface MdsLeaderState extends BeaconTable {
   readonly hearing: Hearing
+  /** For each daemon, the active daemons of the last map that it has acknowledged to this leader; see acknowledged.ts. */
+  readonly knownActive?: ReadonlyMap<bigint, readonly bigint[]>
 }
 
 export const newHearing = (steadyMs: number): Hearing => ({

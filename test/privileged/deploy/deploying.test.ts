@@ -5,7 +5,8 @@
 import assert from 'node:assert/strict'
 import { execFileSync, spawn, spawnSync, type ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { expectDefined } from '#base/assert.ts'
@@ -14,20 +15,26 @@ import { rocksdbLibrary } from '#io/download/rocksdb.ts'
 import { FILES, cacheNameOf, platformName } from '#io/download/rocksdb-file.ts'
 import { until } from '#test/standalone/io/net/loopback.ts'
 
-const PROJECT = resolve('.')
 const ROOT = resolve('.cache/systemd-root')
-const PACKAGES = 'systemd,systemd-sysv,dbus,iproute2,procps,passwd,libatomic1'
-const INSTALLED = '/usr/local/lib/node_modules/monclave'
+const PACKAGES = 'systemd,systemd-sysv,dbus,iproute2,procps,passwd,libatomic1,sudo'
+const NPM = '/usr/local/lib/node_modules/npm'
 const NAMES = ['a', 'b', 'c']
 const BOOT_MS = 60_000
 
-/** The commands of the page's section, without those that install the package. */
+/** The commands of the page's section. */
 const commands = (): readonly string[] => {
   const page = readFileSync('docs/deploying.md', 'utf8')
   const section = page.slice(page.indexOf('## With systemd'), page.indexOf('## In containers'))
-  return [...section.matchAll(/^```sh\n(.*?)^```$/gms)].map(([, text = '']) =>
-    text.replace(/^sudo npm install .*\n/m, '').replaceAll('sudo ', ''),
-  )
+  return [...section.matchAll(/^```sh\n(.*?)^```$/gms)].map(([, text = '']) => text)
+}
+
+/** Makes root's home directory: the package, and a cache of npm with its dependencies, because the container has no network. */
+const prepareHome = (home: string): void => {
+  const npm = (...args: readonly string[]): string =>
+    execFileSync('npm', [...args, '--cache', join(home, '.npm')], { encoding: 'utf8', stdio: 'pipe' }).trim()
+  const packed = npm('pack', '--ignore-scripts', '--pack-destination', home).split('\n').at(-1) ?? ''
+  npm('install', '--global', '--ignore-scripts', '--prefix', join(home, 'trial'), join(home, packed))
+  writeFileSync(join(home, '.npmrc'), `offline=true\nregistry=${npm('config', 'get', 'registry')}\n`)
 }
 
 /** The container has no network, so it gets RocksDB's library where `monclave fetch` would put it. */
@@ -42,10 +49,11 @@ const libraryMount = async (): Promise<string> => {
 describe('a cluster created by the commands of docs/deploying.md, with a real systemd @nightly', () => {
   let machine: ChildProcess
   let init = ''
+  let home: string
 
   /** What a command in the container prints; it must succeed. */
   const run = (script: string): string =>
-    execFileSync('nsenter', ['--target', init, '--all', 'bash', '-ec', `cd /; ${script}`], {
+    execFileSync('nsenter', ['--target', init, '--all', 'bash', '-ec', `cd; ${script}`], {
       encoding: 'utf8',
       env: { PATH: '/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin', HOME: '/root' },
       timeout: BOOT_MS,
@@ -60,15 +68,20 @@ describe('a cluster created by the commands of docs/deploying.md, with a real sy
       console.log('      needs root and systemd-nspawn: apt-get install systemd-container')
       this.skip()
     }
-    if (!existsSync(join(ROOT, 'sbin/init')))
+    home = mkdtempSync(join(tmpdir(), 'deploying-'))
+    prepareHome(home)
+    if (!existsSync(join(ROOT, 'usr/bin/sudo'))) {
+      rmSync(ROOT, { recursive: true, force: true })
       execFileSync('mmdebstrap', ['--variant=minbase', `--include=${PACKAGES}`, 'bookworm', ROOT], {
         stdio: ['ignore', 'ignore', 'inherit'],
       })
+    }
     // All changes to files are discarded with the container.
-    const places = ['--directory', ROOT, '--volatile=overlay', `--bind-ro=${PROJECT}:${INSTALLED}`]
+    const places = ['--directory', ROOT, '--volatile=overlay', `--bind=${home}:/root`]
     const options = [
       ...places,
       `--bind-ro=${process.execPath}:/usr/local/bin/node`,
+      `--bind-ro=${resolve(realpathSync(process.execPath), '../../lib/node_modules/npm')}:${NPM}`,
       await libraryMount(),
       '--private-network',
     ]
@@ -87,7 +100,7 @@ describe('a cluster created by the commands of docs/deploying.md, with a real sy
       BOOT_MS,
     )
     run('until systemctl is-active multi-user.target 2>/dev/null; do sleep 0.1; done')
-    run(`ln -s ${INSTALLED}/bin/{ceph-mon,monclave} /usr/local/bin; ip link set lo up`)
+    run(`ln -s ${NPM}/bin/npm-cli.js /usr/local/bin/npm; ip link set lo up`)
   })
 
   after(async () => {
@@ -95,6 +108,7 @@ describe('a cluster created by the commands of docs/deploying.md, with a real sy
     if (init !== '') process.kill(Number(init), 'SIGKILL')
     machine.kill('SIGKILL')
     if (machine.exitCode === null && machine.signalCode === null) await once(machine, 'exit')
+    rmSync(home, { recursive: true })
   })
 
   it('has a quorum of three services', async () => {

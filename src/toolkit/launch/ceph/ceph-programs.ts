@@ -9,6 +9,7 @@ import type { DaemonKind, LocalDaemon } from '../daemon/local-daemons.ts'
 import { withoutOverrides } from '../environment.ts'
 import type { ClusterFiles } from '../local-cluster.ts'
 import { runForOutput, startDetached, startProcess } from '../process/child-process.ts'
+import { killOnExit } from '../process/watchdog.ts'
 import { invocationOf } from './ceph-root.ts'
 
 export interface CephPrograms {
@@ -70,10 +71,13 @@ export const startDaemon = (
 ): ChildProcess => {
   // Disable --err-to-stderr: stderr is redirected to the log, so errors would appear there twice.
   const commonArgs = ['-i', id, '-c', cluster.conf, '--keyring', keyring, '--default-err-to-stderr=false']
-  return startProgram(programs, [`ceph-${kind}`, ...commonArgs, ...options], log, {
+  const child = startProgram(programs, [`ceph-${kind}`, ...commonArgs, ...options], log, {
     conf: cluster.conf,
     savesData,
   })
+  // These restart by an exec in a thread other than the first, which has no parent-death signal. Source: prctl(2) PR_SET_PDEATHSIG.
+  if (kind === 'mds' || kind === 'mgr') killOnExit(child)
+  return child
 }
 
 interface ProgramOptions {

@@ -72,7 +72,8 @@ describe('the examples of the manual', () => {
   })
 
   it('show the layers at work, and a store without its secrets', () => {
-    shell('monclave run --port 0 --detach')
+    // On a busy machine a monitor may stall, which would add elections to those of the page.
+    shell('monclave run --port 0 --detach --set monclave_silence=30')
     for (const { line, output } of examplesIn('docs/architecture.md').flatMap(commandsOf)) {
       const printed = shell(line)
       assert.ok(isWholeOutput(output, printed), `${line}\n${printed}`)

@@ -268,6 +268,11 @@ describe('a metadata server', () => {
     assert.deepEqual([b.state, b.info?.rank], [CREATING, 1])
     b.become(ACTIVE)
     cluster.ok({ prefix: 'fs set', fs_name: 'fs', var: 'max_mds', val: '1' })
+    for (const daemon of [b, a]) {
+      cluster.tick()
+      assert.equal(b.state, ACTIVE, 'not all ranks have acknowledged that it is active')
+      daemon.beacon()
+    }
     cluster.tick()
     assert.deepEqual([a.state, b.state], [ACTIVE, STOPPING])
     assert.equal(mapIn(repliesOf(b.beacon({ state: STOPPED }))[0]).mdsInfo.size, 0)

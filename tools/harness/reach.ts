@@ -1,5 +1,5 @@
 /**
- * A plugin of mocha for the tests of `sim/` and `contract/`. It fails them if, by V8's block coverage, they never reach some refusal or
+ * A plugin of mocha for the generators that tools/ci/test names. It fails them if, by V8's block coverage, they never reach some refusal or
  * some handler of failed I/O. So a new one needs a generator that causes it. V8 counts only in code that is compiled after this file has run.
  */
 import assert from 'node:assert/strict'
@@ -9,7 +9,9 @@ import { Session } from 'node:inspector/promises'
 import { pathToFileURL } from 'node:url'
 
 const REFUSAL = /return (false|undefined)|NoRoom/
-const FAILURE = /throw |catch|E\.left|isLeft|fail|refus|lost|cannot|silent|NO_COOKIE|abandon|crash\(/i
+const FAILURE = /throw |catch|E\.left|isLeft|fail|refus|lost|cannot|silent|NO_COOKIE|abandon|ReadError/i
+/** V8 also counts the right operands of these operators. */
+const OPERAND = /^(\?\.|\?\?|\|\||&&)/
 
 /** Files, and what marks a branch in them: a word in its code, or earlier in its first line. */
 const MARKED: readonly (readonly [files: string, mark: RegExp])[] = [
@@ -32,6 +34,7 @@ const unreachedIn = (file: string, mark: RegExp, scripts: readonly Profiler.Scri
     .flatMap(({ ranges }) => ranges.filter(({ count }) => count === 0))
     .flatMap(({ startOffset, endOffset }) => {
       const before = text.slice(0, startOffset + text.slice(startOffset).search(/\S/))
+      if (OPERAND.test(text.slice(before.length, endOffset))) return []
       const code = text.slice(before.lastIndexOf('\n') + 1, endOffset).trim()
       return mark.test(code) ? `${file}:${before.split('\n').length}: ${code.replace(/\n[^]*/, '')}` : []
     })

@@ -225,8 +225,9 @@ export class MonSession {
 export const withSession = async <A>(
   target: MonTarget,
   use: (session: MonSession) => Promise<E.Either<string, A>>,
+  endpoint?: Endpoint,
 ): Promise<E.Either<string, A>> => {
-  const session = new MonSession(target, { failsFast: true })
+  const session = new MonSession(target, { failsFast: true }, endpoint)
   try {
     const opened = await session.opened
     return E.isLeft(opened) ? opened : await use(session)

@@ -21,6 +21,15 @@ describe('a simulated monitor', function () {
     assert.equal((await cluster.ask(mon, { prefix: 'fsid' })).result, 0)
   })
 
+  it('serves although it cannot notify its service manager', async () => {
+    const cluster = new Cluster({ size: 1, seed: 1 })
+    const mon = cluster.mon(0)
+    mon.notifyError = 'ECONNREFUSED'
+    mon.start()
+    await cluster.until(() => cluster.isQuorum([mon]))
+    assert.match(cluster.log.join('\n'), /cannot notify the service manager: ECONNREFUSED/)
+  })
+
   it('does not start at an address that another has', async () => {
     const cluster = new Cluster({ size: 2, seed: 1 })
     cluster.mon(0).start()

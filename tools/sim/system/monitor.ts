@@ -76,6 +76,8 @@ export class Monitor {
   options: Readonly<Record<string, string>> = {}
   movedTo: EntityAddrvec | undefined
   location: ReadonlyMap<string, string> | undefined
+  /** Why it cannot notify its service manager. */
+  notifyError: string | undefined
   /** Whether it has a data directory. */
   isCreated = false
   /** The rules describe one history, so they do not watch a monitor that a fault has given another. */
@@ -223,7 +225,7 @@ export class Monitor {
         if (error instanceof Error && !isUnreadable) loop.fail(error)
         return Promise.resolve()
       },
-      notifyReady: () => undefined,
+      notifyReady: (_, onError) => void (this.notifyError !== undefined && onError(this.notifyError)),
       observer: this.observer(),
     }
   }

@@ -6,7 +6,7 @@ import { Decrypter, Encrypter } from 'age-encryption'
 import * as E from 'fp-ts/lib/Either.js'
 import { createHash } from 'node:crypto'
 import { buffer } from 'node:stream/consumers'
-import { expectDefined } from '#base/assert.ts'
+import { expectDefined, invariant } from '#base/assert.ts'
 import type { Op } from '#ceph/store/transaction.ts'
 import { backupsToKeep } from '#daemon/backup/keep.ts'
 import { rethrowWithPrefix, messageOf } from '../errors.ts'
@@ -155,7 +155,7 @@ export class ChainWriter {
   /** Appends an object. After a failure of this method or of `writeBase`, call `resume` unless `needsBase`. */
   async add(ops: readonly Op[], metadata: ObjectMetadata): Promise<void> {
     const { chain } = this
-    if (chain === undefined || this.pending !== undefined) throw new Error('the chain has no verified end')
+    invariant(chain !== undefined && this.pending === undefined, 'the chain has no verified end')
     const name = objectName(chain.name, chain.length)
     const bytes = await buffer(encodeObject(this.encrypter, name, ops, metadata)).catch((error: unknown) => {
       this.endChain()

@@ -12,7 +12,7 @@ import { decodeMessage, encodeMessage, type Message } from '#ceph/message/messag
 import type { Messenger } from '#io/net/messenger.ts'
 import { NEW_IDENTITY } from '#toolkit/client/client-messenger.ts'
 import type { Endpoint } from '#toolkit/client/mon-link.ts'
-import { MonSession, REQUESTS_MAX } from '#toolkit/client/mon-session.ts'
+import { MonSession, REQUESTS_MAX, withSession } from '#toolkit/client/mon-session.ts'
 import type { MonTarget } from '#toolkit/client/mon-target.ts'
 import { clientMachine } from '#tools/sim/system/client.ts'
 import { Cluster } from '#tools/sim/system/cluster.ts'
@@ -137,23 +137,18 @@ describe("Monclave's client", function () {
     return task
   }
 
-  const sessionOf = (failures: Failures): MonSession => {
-    const target: MonTarget = {
+  const targetOf = (failures: Failures): MonTarget => ({
       monitors: cluster.mons.map(({ addrs: [addr, legacyAddr] }) => ({
         ...{ addr: expectDefined(addr, 'an address'), legacyAddr, priority: 0, weight: 1 },
       })),
       ...{ entityName: ADMIN, key: firstKeyOf(cluster.firstStore, ADMIN), link: LINK },
       ...{ loginTimeoutMs: TIMEOUT_MS / 4, replyTimeoutMs: TIMEOUT_MS, ...failures.target },
-    }
-    return new MonSession(target, { failsFast: true }, failingEndpoint(cluster, failures))
-  }
+  })
 
   /** Each execution of this command takes another id. Resolves to the id, or to why there is no reply. */
   const createOsd = async (failures: Failures): Promise<number | string> => {
-    const session = sessionOf(failures)
-    const opened = await session.opened
-    const reply = E.isLeft(opened) ? opened : await session.command({ prefix: 'osd create' })
-    await session.close()
+    const create = (session: MonSession) => session.command({ prefix: 'osd create' })
+    const reply = await withSession(targetOf(failures), create, failingEndpoint(cluster, failures))
     return E.isLeft(reply) ? reply.left : Number(reply.right.data.toString())
   }
 
@@ -212,8 +207,16 @@ describe("Monclave's client", function () {
     for (const [at, [, text]] of cases.entries()) assert.match(String(outcomes[at]), text)
   })
 
+  it('does not stay at a v1 port if it must encrypt', async () => {
+    const failures = { how: 'silent', connections: 0, isAtStart: true } as const
+    const monitors = targetOf(failures).monitors.map((one) => ({ ...one, addr: one.legacyAddr! }))
+    const [outcome] = await outcomesOf([{ ...failures, target: { monitors, isPinned: true } }])
+    assert.match(String(outcome), /not used: msgr v1 cannot encrypt/)
+  })
+
   it('refuses a request if too many wait, and fails all when it is closed', async () => {
-    const session = sessionOf({ how: 'silent', connections: ALL, isAtStart: true })
+    const failures = { how: 'silent', connections: ALL, isAtStart: true } as const
+    const session = new MonSession(targetOf(failures), {}, failingEndpoint(cluster, failures))
     const ask = () => session.request(() => ({ _tag: 'MMonGetMap' }), String)
     const waiting = Array.from({ length: REQUESTS_MAX }, ask)
     assert.deepEqual(await ask(), E.left(`${REQUESTS_MAX} requests are already waiting`))

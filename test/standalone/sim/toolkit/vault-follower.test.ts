@@ -116,7 +116,7 @@ class Scene {
       add: (ops) => store(expectDefined(this.stored, 'a base'), ops),
       resume: () => Promise.resolve(undefined),
       abortUploads: () => Promise.resolve(),
-      removeOldChains: () => Promise.resolve(),
+      removeOldChains: () => Promise.reject(new Error('not permitted')),
     }
   }
 

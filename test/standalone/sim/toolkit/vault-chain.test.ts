@@ -9,7 +9,7 @@ import { AbandonedTimelineError, ChainReader, ChainWriter } from '#toolkit/backu
 import { withLockObject } from '#toolkit/backup/vault/lock-object.ts'
 import type { StorageBackend } from '#toolkit/backup/vault/storage.ts'
 import { FSID } from '#tools/harness/service/context.ts'
-import { memoryPlace } from './memory-place.ts'
+import { memoryPlace } from '../../toolkit/backup/memory-place.ts'
 
 const OTHER = '11111111-2222-4333-8444-555555555555'
 const DAY_MS = 86_400_000
@@ -121,6 +121,19 @@ describe('the chains of a vault', () => {
     assert.ok(writer.needsBase(FIRST_MS))
   })
 
+  it('start over when a change cannot be encoded, and are not read across a missing object', async () => {
+    const writer = started()
+    await writer.writeBase(FSID, FIRST, [], markOf(0))
+    for (const version of [1, 2]) await writer.add([], markOf(0, version))
+    await assert.rejects(writer.add([], { ...markOf(0), version: -1n }))
+    assert.ok(writer.needsBase(FIRST_MS))
+    objects.delete(expectDefined(chains()[0]?.objects[1], 'the first change'))
+    await assert.rejects(
+      new ChainReader(place, [identity]).read(expectDefined(chains()[0], 'a chain'), () => undefined),
+      /000001\.age is missing/,
+    )
+  })
+
   it('are tried before the first write, which leaves no object', async () => {
     assert.equal(await started().prove(), undefined)
     assert.equal(objects.size, 0)
@@ -142,7 +155,8 @@ describe('the chains of a vault', () => {
     )
   })
 
-  it('are not written for a hardware key alone', () => {
+  it('are not written for a hardware key alone, nor for a private key', () => {
+    assert.throws(() => new ChainWriter(place, [identity]), /is not a public key/)
     assert.throws(() => new ChainWriter(place, ['age1tag1qq']), /cannot restore with a hardware key/)
   })
 })

@@ -9,6 +9,7 @@ import { ALL_TOPICS, type Fields, OPTIONS, usesOsdmap } from '../harness/contrac
 import { Random } from '../harness/random.ts'
 import type { Workload } from './contract-clients.ts'
 import type { FaultName } from './fault.ts'
+import { CUTS, OF_ANY, OF_FORGETTING, OF_LEASES, OF_MONMAPS, OF_SIZES, OUTAGES } from './fault-groups.ts'
 import { LARGE_OPTIONS } from './large-writes.ts'
 import { lasting, second } from './lasting-world.ts'
 import { drawLimits, drawTimers } from './limits.ts'
@@ -64,52 +65,6 @@ export type WorldKind = (typeof WORLD_KINDS)[number]
 export const MACHINES = 7
 export const secondPlace = (index: number): number => MACHINES + index
 
-const OUTAGES: readonly FaultName[] = [
-  'crash',
-  'startAll',
-  'startAll',
-  'powerFailure',
-  'stop',
-  'shutdown',
-  'none',
-]
-const CUTS: readonly FaultName[] = ['partition', 'heal', 'heal', 'cutPair', 'cutWire', 'shutOut', 'shutOut']
-const OF_LEASES: readonly FaultName[] = [
-  'suspend',
-  'setClock',
-  'restartOthers',
-  'leaseLength',
-  'leaseLength',
-  'resetSockets',
-  'startAll',
-  'heal',
-]
-const OF_MONMAPS: readonly FaultName[] = [
-  'add',
-  'add',
-  'add',
-  'join',
-  'remove',
-  'remove',
-  'move',
-  'rank',
-  'startAll',
-  'startAll',
-  'heal',
-]
-
-const OF_SIZES: readonly FaultName[] = [
-  'largeWrites',
-  'tooLarge',
-  'burst',
-  'missLargeWrites',
-  'stoppedReaders',
-  'longOutage',
-  'manyElections',
-  'fallBehind',
-  'overload',
-]
-
 /** Units: seconds. */
 const SHORT_SYNC_TIMEOUT = '2'
 
@@ -139,22 +94,6 @@ const movable = (random: Random, seed: number, founders: number): ClusterOptions
   monmap: { strategy: random.pick([ELECTION_STRATEGY.classic, ELECTION_STRATEGY.connectivity]) },
   hosts: Array.from({ length: 2 * MACHINES }, (_, place) => place),
 })
-
-const OF_ANY: readonly FaultName[] = [
-  ...OUTAGES,
-  ...CUTS,
-  ...OF_LEASES,
-  'oneAfterAnother',
-  'fallBehind',
-  'isolate',
-  'isolate',
-  'slowDisk',
-  'slowSyncs',
-  'far',
-  'overload',
-  'largeWrites',
-  'burst',
-]
 
 /** Options are the defaults, except that half of the seeds keep few versions, so that full copies occur. */
 const everything = (random: Random, seed: number, size: number): World => {
@@ -256,14 +195,6 @@ const disaster = (random: Random, seed: number): World => {
     setup: isStretched ? stretchSetup(size) : [],
   }
 }
-
-const OF_FORGETTING: readonly FaultName[] = [
-  'forget',
-  'forgetBesideLagging',
-  'reuseName',
-  'chainSyncs',
-  'grow',
-]
 
 const faultyStores = (kind: 'forget' | 'fork', random: Random, seed: number, size: number): World => ({
   simulation: {

@@ -5,9 +5,9 @@ import { NEW_POOLS } from '../differential/values.ts'
 import type { Aim, Command, CommandKind } from './commands.ts'
 import type { OsdDump } from './observe.ts'
 
-/** They change only what their arguments name. */
+/** They change only what their arguments name. A temporary primary outside the acting set makes an OSD abort under any monitor. */
 const WRITES =
-  /^(auth (?!import)|config-key |pg repeer|osd (pool|erasure-code-profile|crush rule|pg-temp|(rm-)?(primary-temp|pg-upmap(-items|-primary)?)$))/
+  /^(auth (?!import)|config-key |pg repeer|osd (pool|erasure-code-profile|crush rule|(rm-)?pg-upmap(-items|-primary)?$))/
 const WRITE_CHANCE = 0.8
 
 /** A cluster that has only these pools, so that other arguments name nothing that the clients use. */

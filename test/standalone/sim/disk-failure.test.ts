@@ -34,7 +34,11 @@ describe('a quorum in which the k-th read of a monitor fails', function () {
   this.timeout(0) // Bounded by steps, however busy the machine is.
 
   it('satisfies every invariant when that monitor exits during a commit or an election', async () => {
-    const run = await new FaultRun({ simulation: { size: 3, seed: 1 }, faults: ['none'], requests: 1 }).begin()
+    const run = await new FaultRun({
+      simulation: { size: 3, seed: 1 },
+      faults: ['none'],
+      requests: 1,
+    }).begin()
     const { cluster } = run
     for (const isLeader of [true, false])
       for (const goodReads of [0, 1, 2, 4, 8, 16]) {

@@ -9,6 +9,7 @@ import { loggedIn } from '#tools/harness/service/context.ts'
 import { beaconOf } from '#tools/harness/service/managers.ts'
 import { addrOf } from '#tools/harness/service/osds.ts'
 import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
+import { variantIf } from '#tools/harness/variant.ts'
 
 const [A, B, C] = [0, 1, 2]
 const [SILENT, WITNESS] = [7n, 8n]
@@ -199,7 +200,7 @@ for (const [type, long] of [
     [C, 'a peon'],
     [A, 'the leader'],
   ] as const)
-    describe(`in an old quorum, a daemon of type ${type} that has been silent for half its grace period`, () => {
+    describe(`in an old quorum, a daemon of type ${type} that has been silent for half its grace period${variantIf(type === 'mgr' || faulty === C)}`, () => {
       const halfDead = (): Scene => {
         const scene = new Scene(type, B).live(LONG)
         // A quorum that is writing notices a stall within a second.
@@ -265,7 +266,7 @@ for (const [type, longest] of [
     [C, 'a peon'],
     [A, 'the leader'],
   ] as const)
-    describe(`while ${who} stalls every few seconds, a daemon of type ${type}`, () => {
+    describe(`while ${who} stalls every few seconds, a daemon of type ${type}${variantIf(type === 'mds' || stalling === C)}`, () => {
       const stall = (scene: Scene): void => {
         scene.pause(stalling, 1)
         scene.pass(4)

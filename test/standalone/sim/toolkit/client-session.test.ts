@@ -101,7 +101,8 @@ const failingEndpoint = (cluster: Cluster, { connections, how, isAtStart }: Fail
         }
         if (!failing.has(event.connection)) return void onEvent(event)
         if (how === 'silent') return
-        if (isFirstReply || how === 'reset after the login') messenger.close(event.connection, 'read ECONNRESET')
+        if (isFirstReply || how === 'reset after the login')
+          messenger.close(event.connection, 'read ECONNRESET')
         else onEvent(damage(event, message))
       })
       return withFailures(messenger)
@@ -138,11 +139,11 @@ describe("Monclave's client", function () {
   }
 
   const targetOf = (failures: Failures): MonTarget => ({
-      monitors: cluster.mons.map(({ addrs: [addr, legacyAddr] }) => ({
-        ...{ addr: expectDefined(addr, 'an address'), legacyAddr, priority: 0, weight: 1 },
-      })),
-      ...{ entityName: ADMIN, key: firstKeyOf(cluster.firstStore, ADMIN), link: LINK },
-      ...{ loginTimeoutMs: TIMEOUT_MS / 4, replyTimeoutMs: TIMEOUT_MS, ...failures.target },
+    monitors: cluster.mons.map(({ addrs: [addr, legacyAddr] }) => ({
+      ...{ addr: expectDefined(addr, 'an address'), legacyAddr, priority: 0, weight: 1 },
+    })),
+    ...{ entityName: ADMIN, key: firstKeyOf(cluster.firstStore, ADMIN), link: LINK },
+    ...{ loginTimeoutMs: TIMEOUT_MS / 4, replyTimeoutMs: TIMEOUT_MS, ...failures.target },
   })
 
   /** Each execution of this command takes another id. Resolves to the id, or to why there is no reply. */

@@ -125,7 +125,9 @@ describe('the chains of a vault', () => {
     const writer = started()
     await writer.writeBase(FSID, FIRST, [], markOf(0))
     for (const version of [1, 2]) await writer.add([], markOf(0, version))
-    await assert.rejects(writer.add([], { ...markOf(0), version: -1n }))
+    const unreadable = Buffer.alloc(1)
+    Object.defineProperty(unreadable, 'length', { get: () => assert.fail('out of memory') })
+    await assert.rejects(writer.add([put('auth', 'a', unreadable)], markOf(0)), /out of memory/)
     assert.ok(writer.needsBase(FIRST_MS))
     objects.delete(expectDefined(chains()[0]?.objects[1], 'the first change'))
     await assert.rejects(

@@ -13,7 +13,7 @@ describe('a lasting partial partition', () => {
   ] as const)
     for (const strategy of ['classic', 'connectivity'] as const)
       for (const isNew of [false, true])
-        it(`${what} leads to the quorum ${expected} with ${strategy}${isNew ? ', in a new cluster' : ''}`, () => {
+        it(`${what} leads to the quorum ${expected} with ${strategy}${isNew ? ', in a new cluster' : ''}${variantIf(isNew)}`, () => {
           const quorum = newQuorum(size, { monmap: { strategy: ELECTION_STRATEGY[strategy] } })
           if (!isNew) settled(quorum)
           cut(quorum, pairs)

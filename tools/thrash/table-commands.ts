@@ -30,7 +30,8 @@ const draw = ({ random, release, dump }: Aim): Command => {
   })
   const dice = { pick: random.pick.bind(random), chance: (percent: number) => random.chance(percent / 100) }
   const { prefix, ...args } = commandStep(random.pick(allowed), dice, modelOf(pools))
-  return [prefix, args]
+  // The cast is safe: no argument is undefined, and the client checks each against the command's signature.
+  return [prefix, args as Command[1]]
 }
 
 export const TABLE_KIND: CommandKind = {

@@ -4,7 +4,6 @@ import { mock } from 'node:test'
 import * as E from 'fp-ts/lib/Either.js'
 import { expectDefined } from '#base/assert.ts'
 import { toBytes } from '#ceph/codec/writer.ts'
-import { FEATURES_16 } from '#ceph/codec/type/feature.ts'
 import { encodeMonMap } from '#ceph/map/mon-map/mon-map.ts'
 import { countOsds } from '#ceph/map/osd-map/osd-map.ts'
 import type { ConnectionId, NetEvent } from '#ceph/message/connection.ts'
@@ -53,8 +52,7 @@ const failingEndpoint = (cluster: Cluster, { connections, how, isAtStart }: Fail
   const damage = (event: Extract<NetEvent, { _tag: 'MessageReceived' }>, message: Message): NetEvent => {
     const { monmap } = cluster.mon(0).state
     const foreign = { ...monmap, fsid: monmap.fsid.replace(/^./, 'f') }
-    const monmapBytes =
-      how === 'foreign monmap' ? toBytes((w) => encodeMonMap(w, foreign, FEATURES_16)) : Buffer.alloc(1)
+    const monmapBytes = how === 'foreign monmap' ? toBytes((w) => encodeMonMap(w, foreign)) : Buffer.alloc(1)
     if (how === 'undecodable message') return { ...event, message: { ...event.message, front: monmapBytes } }
     if (message._tag === 'MAuthReply')
       return { ...event, message: encodeMessage({ ...message, result: -1 }, { tid: 0n }) }

@@ -9,7 +9,7 @@ import { AbandonedTimelineError, ChainReader, ChainWriter } from '#toolkit/backu
 import { withLockObject } from '#toolkit/backup/vault/lock-object.ts'
 import type { StorageBackend } from '#toolkit/backup/vault/storage.ts'
 import { FSID } from '#tools/harness/service/context.ts'
-import { memoryPlace } from '../../toolkit/backup/memory-place.ts'
+import { memoryPlace } from '#test/standalone/toolkit/backup/memory-place.ts'
 
 const OTHER = '11111111-2222-4333-8444-555555555555'
 const DAY_MS = 86_400_000

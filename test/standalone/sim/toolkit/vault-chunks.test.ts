@@ -1,4 +1,4 @@
-import { assertComplete, copy, started } from '../../toolkit/backup/first-copy.ts'
+import { assertComplete, copy, started } from '#test/standalone/toolkit/backup/first-copy.ts'
 
 /** Keys are copied in the order of their text, so an epoch with fewer digits may come before or after the others. */
 const FIRST_EPOCHS = [1, 2, 9, 10, 12, 55, 99, 100]

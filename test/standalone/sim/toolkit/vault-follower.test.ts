@@ -125,7 +125,7 @@ class Scene {
     const vault = quorum.client(0, monPeer(7))
     return {
       isKeyRefused: this.isOver,
-      close: () => Promise.resolve(quorum.leave(vault)),
+      close: () => Promise.resolve(void quorum.leave(vault)),
       ask: (raw, _ms, pick) => {
         if (this.isOver) return Promise.resolve(E.left('silent'))
         const request = E.getOrElseW(() => assert.fail('undecodable'))(decodeMessage(raw))
@@ -153,8 +153,8 @@ class Scene {
         return use({
           monmap: kind === 'other cluster' ? { ...monmap, fsid: 'other' } : monmap,
           command: (fields) => {
-            const { result, text, data } = quorum.ask(0, kind === undefined ? fields : { prefix: 'nothing' })
-            return Promise.resolve(E.right({ code: result, text, data }))
+            const { code, text } = quorum.ask(0, kind === undefined ? fields : { prefix: 'nothing' })
+            return Promise.resolve(E.right({ code, text, data: Buffer.alloc(0) }))
           },
         })
       },

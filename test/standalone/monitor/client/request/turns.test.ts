@@ -7,6 +7,7 @@ import { startWithMap } from '#test/standalone/monitor/core/start-with-map.ts'
 import { clientAddrsOf, largeMap, osdPeer } from '#tools/harness/simulated/large-cluster.ts'
 import { adminPeer } from '#tools/harness/simulated/simulated-peer.ts'
 import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
+import { variantIf } from '#tools/harness/variant.ts'
 
 const COMMANDS = 300
 
@@ -28,7 +29,7 @@ const BACKLOGS: Readonly<Record<string, (i: number) => Record<string, unknown>>>
 
 for (const [name, commandOf] of Object.entries(BACKLOGS))
   for (const [at, where] of ['the leader', 'a peon'].entries())
-    it(`behind ${name} at ${where}, an OSD and another key wait for few proposals`, () => {
+    it(`behind ${name} at ${where}, an OSD and another key wait for few proposals${variantIf(at > 0)}`, () => {
       const quorum = new SimulatedQuorum({ size: 2, seed: 1, writeMsMax: [20, 20] })
       startWithMap(quorum, largeMap(8, 0))
       const limits = { ...MONITOR_LIMITS, batchBytesMax: 8000, forwardWindow: 8 }

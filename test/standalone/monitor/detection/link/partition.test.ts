@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import { ELECTION_STRATEGY } from '#ceph/map/mon-map/mon-map.ts'
 import { whyPreVoteIsOff } from '#monitor/detection/peer/support.ts'
 import { isWhole, newQuorum, settled, writes } from '../slow/load.ts'
+import { variantIf } from '#tools/harness/variant.ts'
 import { assertStays, cut, describeQuorum, health, STAR, write } from './scenario.ts'
 
 describe('a lasting partial partition', () => {

@@ -104,6 +104,9 @@ export const circumstances = (
     ? ', after a failure beside a new rank'
     : '') +
   (fsmap.filesystems.some(hasRankTooMany) ? ', with a rank too many' : '') +
+  (writes.some(({ prefix }) => /^(osd pool (rm|delete)|pool-op)$/.test(prefix))
+    ? ', after a pool may have been deleted'
+    : '') +
   (hasLinkedOsd(crush) ? ', with an OSD in several buckets' : '') +
   (crush.buckets.some(({ alg }) => alg !== 'straw2') ? ', with a straw bucket' : '') +
   (isInverted(crush) ? ', in an inverted hierarchy' : '') +

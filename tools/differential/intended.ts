@@ -78,6 +78,10 @@ export const DIFFERENCES: readonly Intended[] = [
   { file: 'service/mdsmap/tick.ts', pattern: /, after a failure beside a new rank/ },
   { file: 'service/mdsmap/tick.ts', pattern: /(up:stopping|stopping daemon mds).*, with a rank too many/ },
   {
+    file: 'service/osdmap/pool/purge-reported.ts',
+    pattern: /: received osdmap .(removedSnapsQueue|newPurgedSnaps)\b.*, after a pool may have been deleted/,
+  },
+  {
     file: 'service/mdsmap/remove-daemon.ts',
     pattern:
       /: fs dump \S*mdsmap.(in|failed|stopped|info\S*state): .*, with a starting rank.*, release 1[678]/,

@@ -1,5 +1,7 @@
 /**
  * Snapshots that OSDs have purged are removed from the map and recorded in the store.
+ *
+ * Differs (safe): The removed snapshots of a pool that was deleted count as purged. Ceph keeps them in every later osdmap.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::try_prune_purged_snaps.
  */
 import { byBigint, sortedEntries } from '#base/ordered.ts'
@@ -11,16 +13,18 @@ import { purgedRangeOf } from './snap-key.ts'
 
 const SNAPS_MAX_DEFAULT = 100_000n
 
-/** `pending` with the snapshots that the manager's digest reports as purged; the same object when none is new. */
+/** `pending` with the snapshots that the manager's digest reports as purged, or whose pool is gone; the same object when none is new. */
 export const withReportedPurges = (context: Context, pending: OsdmapPending): OsdmapPending => {
   const { map } = context.services.osdmap
   const limit = BigInt(context.options.int('mon_max_snap_prune_per_epoch')) || SNAPS_MAX_DEFAULT
   const purged = new Map<bigint, SnapIntervals>()
   let count = 0n
-  for (const [pool, reported] of sortedEntries(context.services.mgrstat.digest.purgedSnaps, byBigint)) {
-    const queue = map.removedSnapsQueue.get(pool)
-    if (queue === undefined || !map.pools.has(pool) || count >= limit) continue
-    const unrecordedRanges = takeUnrecordedRanges(context, pool, firstRangesUpTo(limit - count, reported))
+  for (const [pool, queue] of sortedEntries(map.removedSnapsQueue, byBigint)) {
+    const isGone = !map.pools.has(pool)
+    const reported = isGone ? queue : context.services.mgrstat.digest.purgedSnaps.get(pool)
+    if (reported === undefined || count >= limit) continue
+    const ranges = firstRangesUpTo(limit - count, reported)
+    const unrecordedRanges = isGone ? ranges : takeUnrecordedRanges(context, pool, ranges)
     const newlyPurged = subtractSnaps(queue, subtractSnaps(queue, unrecordedRanges))
     if (newlyPurged.length === 0) continue
     purged.set(pool, newlyPurged)

@@ -38,6 +38,15 @@ describe('snapshots that a metadata server removes', () => {
     assert.equal(harness.state.map, map)
   })
 
+  it('leave the map after their pool, which no OSD reports any more', () => {
+    const harness = withPools('p', 'q')
+    for (const pool of [1, 2]) harness.message(removal(pool, 3n))
+    harness.context = { ...harness.context, options: testOptions({ mon_allow_pool_delete: 'true' }) }
+    harness.command({ prefix: 'osd pool rm', pool: 'p', pool2: 'p', yes_i_really_really_mean_it: true })
+    harness.tick()
+    assert.deepEqual([...harness.state.map.removedSnapsQueue], [[2n, [[3n, 1n]]]])
+  })
+
   it('are ignored in a pool that has pool snapshots', () => {
     const harness = withPools('p')
     harness.command({ prefix: 'osd pool mksnap', pool: 'p', snap: 's' })

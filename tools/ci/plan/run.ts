@@ -9,6 +9,8 @@ import type { Lane, Need } from './step.ts'
 /** The steps that run at the same time. */
 const WIDTHS: Readonly<Record<Lane, number>> = { computing: 2, serial: 1, ceph: 3 }
 const LOAD_MAX = 3
+/** After this part of the time, other steps wait for those that always run. At low priority, these would otherwise overrun the deadline. */
+const ALWAYS_PART = 0.5
 /** After this part of the time, the steps go only by their turns, so that large changes keep none from ever running. */
 const CHANGES_PART = 0.75
 /** The part of the time that is kept free for each second run, and by which the last one may exceed the deadline. */
@@ -49,6 +51,10 @@ export class Run {
     return step.rank !== 'always' && this.setup.progress() >= 1 - reserve
   }
 
+  private get unfinishedAlways(): readonly PlannedStep[] {
+    return [...this.running, ...this.queue].filter(({ rank }) => rank === 'always')
+  }
+
   private mayStart(step: PlannedStep): boolean {
     const running = [...this.running]
     if (this.isOver(step) || running.filter(({ lane }) => lane === step.lane).length >= WIDTHS[step.lane])
@@ -56,7 +62,7 @@ export class Run {
     if (step.path !== undefined && running.some(({ path }) => path === step.path)) return false
     if (!isWaiting(step) || step.rank === 'always') return true
     // The real monitors of `make check` are not disturbed, and the newer releases of Ceph are there.
-    return ![...running, ...this.queue].some((other) => other.rank === 'always' && isWaiting(other))
+    return !this.unfinishedAlways.some((other) => isWaiting(other) || this.setup.progress() >= ALWAYS_PART)
   }
 
   private next(isMine: (step: PlannedStep) => boolean): PlannedStep | undefined {
@@ -127,7 +133,7 @@ export class Run {
         this.queue.delete(step)
         this.running.add(step)
         started.push(this.runFirst(step).finally(() => this.running.delete(step)))
-      } else if ([...this.running].some(isMine)) await sleep(POLL_MS)
+      } else if ([...this.running].some(isMine) || this.unfinishedAlways.length > 0) await sleep(POLL_MS)
       else break
     }
     await Promise.all(started)

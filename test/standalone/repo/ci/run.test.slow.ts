@@ -84,6 +84,12 @@ describe('a run of CI', () => {
     assert.match(said, /no Java.*test-silent.*cut short.*\n0 passed, 1 failed, 1 skipped\n$/s)
   })
 
+  it('starts no further step with sockets in the second half, until those that always run have ended', async () => {
+    const always = step('always', 'sleep 1; touch done', { lane: 'computing', rank: 'always' })
+    const { passed } = await run([always, step('other', '[ -e done ]', { lane: 'serial' })], 0.6)
+    assert.deepEqual(passed, ['always', 'other'])
+  })
+
   it('gives the last quarter of the time to the steps whose turn it is, whatever has changed', async () => {
     const steps = [
       step('edited', 'true', { lane: 'serial', rank: 'edited', turn: 1 }),

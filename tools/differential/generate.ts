@@ -54,10 +54,10 @@ export const commandsOf = (release: number): readonly Entry[] =>
     .filter(({ prefix }) => !LEFT_OUT.some((pattern) => pattern.test(prefix)))
     .filter(({ prefix }) => release !== RELEASE.reef || !BACKPORTED_COMMANDS.includes(prefix))
 
-const diceOf = (seed: number): Dice => {
-  const random = new Random(seed)
-  return { pick: (values) => random.pick(values), chance: (percent) => random.below(100) < percent }
-}
+export const diceOf = (random: Random): Dice => ({
+  pick: (values) => random.pick(values),
+  chance: (percent) => random.below(100) < percent,
+})
 
 /** How often an optional argument is given, in percent. The epochs of the two clusters differ. */
 const frequency = (prefix: string, name: string): number => {
@@ -103,7 +103,7 @@ export const generator = (
   seed: number,
   { isWide = false, hasTicks = false } = {},
 ): ((model: Model) => Step) => {
-  const dice = diceOf(seed)
+  const dice = diceOf(new Random(seed))
   const generate = plainGenerator(release, dice)
   const wide = wideSteps(release, dice)
   /** Sometimes a few steps that belong together. */

@@ -1,5 +1,5 @@
 /** Commands that are drawn from the monitor's table: any that reads, and those that change only keys, rules and pools without data. */
-import { commandsOf, commandStep } from '../differential/generate.ts'
+import { commandsOf, commandStep, diceOf } from '../differential/generate.ts'
 import type { Model } from '../differential/step.ts'
 import { NEW_POOLS } from '../differential/values.ts'
 import type { Aim, Command, CommandKind } from './commands.ts'
@@ -28,8 +28,7 @@ const draw = ({ random, release, dump }: Aim): Command => {
     if (entry.isWrite !== isWrite) return false
     return pools.length === 0 ? prefix === 'osd pool create' : !isWrite || WRITES.test(prefix)
   })
-  const dice = { pick: random.pick.bind(random), chance: (percent: number) => random.chance(percent / 100) }
-  const { prefix, ...args } = commandStep(random.pick(allowed), dice, modelOf(pools))
+  const { prefix, ...args } = commandStep(random.pick(allowed), diceOf(random), modelOf(pools))
   // The cast is safe: no argument is undefined, and the client checks each against the command's signature.
   return [prefix, args as Command[1]]
 }

@@ -12,7 +12,7 @@ import type { Stamp } from '#monitor/core/event.ts'
 import type { MonitorState } from '#monitor/core/state.ts'
 import { parseSignature, type Signature } from '#service/command/command-signature.ts'
 import { SERVICE_ORDER, type ServiceName } from '#service/contract.ts'
-import { commandStep } from '#tools/differential/generate.ts'
+import { commandStep, diceOf } from '#tools/differential/generate.ts'
 import { type Model, uuidOf } from '#tools/differential/step.ts'
 import type { Dice } from '#tools/differential/values.ts'
 import { singleMonitor } from '#tools/harness/contract/single-monitor.ts'
@@ -115,7 +115,7 @@ export class Search implements Scene {
     const random = new Random(seed)
     const single = singleMonitor(OPTIONS)
     ;[this.seed, this.random, this.monitor, this.stamp] = [seed, random, single.state, single.stamp]
-    this.dice = { pick: (values) => this.pickName(values), chance: (percent) => random.below(100) < percent }
+    this.dice = { ...diceOf(random), pick: (values) => this.pickName(values) }
     for (const id of OSDS) {
       this.run(this.command({ prefix: 'osd new', uuid: uuidOf(id), id }))
       this.run(
